@@ -27,7 +27,7 @@ import picocli.CommandLine.TypeConversionException;
                     + " the promises. Equal seeds give equal runs. Exits with 1 at the first seed that"
                     + " breaks a promise, with the command that repeats it.",
             "",
-            "Each seed from 100000000 on draws its own features and kinds of faults. Lower seeds have fixed ones.",
+            "Each seed from 100000000 on draws its own features, kinds of faults, limits, size and length. Lower seeds have fixed ones.",
             "",
             "Examples:",
             "  minidote simulate",
@@ -99,14 +99,15 @@ public final class SimulateCommand implements PluginCommand {
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Number of replicas (default: ${DEFAULT-VALUE}).")
-    private int replicas = SimulationOptions.of(0).replicas();
+            description = "Number of replicas (default: drawn by the seed, mostly 3).")
+    private Optional<Integer> replicas = Optional.empty();
 
     @Option(
             names = "--steps",
             paramLabel = "N",
-            description = "Number of events before the faults stop (default: ${DEFAULT-VALUE}).")
-    private int steps = SimulationOptions.of(0).steps();
+            description =
+                    "Number of events before the faults stop (default: drawn by the seed, mostly 5000).")
+    private Optional<Integer> steps = Optional.empty();
 
     @Option(
             names = "--faulty",
@@ -155,14 +156,14 @@ public final class SimulateCommand implements PluginCommand {
     }
 
     private ExitCode simulate() throws IOException {
-        var held =
-                Campaign.run(
-                        seed -> new SimulationOptions(seed, replicas, steps, faulty),
-                        seeds.first(),
-                        seeds.last(),
-                        keepsGoing,
-                        out());
+        var held = Campaign.run(this::options, seeds.first(), seeds.last(), keepsGoing, out());
         return held ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private SimulationOptions options(long seed) {
+        var usual = faulty.isPresent() ? SimulationOptions.of(seed) : SimulationOptions.drawn(seed);
+        return new SimulationOptions(
+                seed, replicas.orElse(usual.replicas()), steps.orElse(usual.steps()), faulty);
     }
 
     private Prompt out() {

@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.sim.checker.Checkers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -164,7 +163,7 @@ public final class Campaign {
 
         private SimulationResult run() {
             thread = Thread.currentThread();
-            var begun = new Simulation(options, maker, Checkers.all());
+            var begun = new Simulation(options, maker, Setup.of(options).checkers());
             simulation = begun;
             return begun.run();
         }

@@ -67,7 +67,10 @@ final class FaultInjector {
         if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
             joinAndCut();
-        } else if (run.is(Setup.Kind.ONLY_RESTARTS) || run.is(Setup.Kind.ONLY_SITES)) {
+        } else if (run.is(Setup.Kind.ONLY_TRANSFERS)) {
+            calmMicros = 0;
+            fetchStates();
+        } else if (run.setup.isScripted() && !run.is(Setup.Kind.ONLY_EDGES)) {
             calmMicros = 0;
         } else if (run.is(Setup.Kind.DRAWN)) {
             calmMicros = chance.pick(List.of(60_000L, 150_000L, 400_000L));
@@ -119,7 +122,7 @@ final class FaultInjector {
 
     /// Lets a state and answers to pulls cross the slow links, too.
     private void joinAndCut() {
-        run.tell(new Event.OnlyLinksFail());
+
         run.agenda.in(
                 chance.between(1_000_000, 3_000_000),
                 () -> {
@@ -139,6 +142,20 @@ final class FaultInjector {
                         }
                     });
         }
+    }
+
+    /// Wipes a node whenever all are complete.
+    private void fetchStates() {
+        run.agenda.in(
+                chance.between(300_000, 600_000),
+                () -> {
+                    if (!over) {
+                        if (nodes.stream().allMatch(SimulatedNode::hasServed)) {
+                            wipe(nodes.pick(chance));
+                        }
+                        fetchStates();
+                    }
+                });
     }
 
     private void next() {

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import java.util.stream.Collectors;
 import io.minidote.base.Capability;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.checker.Event;
@@ -111,7 +112,7 @@ final class Quiet {
                 break;
             }
         }
-        var left = Optional.ofNullable(obstacle.get()).map(Supplier::get);
+        var left = Optional.ofNullable(obstacle.get()).map(it -> it.get() + memberships());
         run.tell(new Event.AwaitedQuiet(after, left));
         return left.isEmpty();
     }
@@ -135,6 +136,12 @@ final class Quiet {
         return false;
     }
 
+    private String memberships() {
+        return nodes.stream()
+                .map(node -> "%n  %s has %s".formatted(node.self(), node.published().membership()))
+                .collect(Collectors.joining());
+    }
+
     private List<Long> starts() {
         return nodes.stream().map(SimulatedNode::starts).toList();
     }
@@ -151,13 +158,14 @@ final class Quiet {
             var view = node.published();
             var membership = view.membership();
             if (!membership.remains(node.self())) {
-                return () -> "%s is no member: it has %s".formatted(node.self(), membership);
+                return () -> node.self() + " is no member";
             }
             if (!view.clock().equals(clock)) {
                 return difference(node, first);
             }
             if (endsRemovals && !membership.leaving().isEmpty()) {
-                return () -> "%s still removes %s".formatted(node.self(), membership.leaving());
+                return () ->
+                        "%s still removes %s".formatted(node.self(), membership.leaving().keySet());
             }
         }
         for (var each : work) {

@@ -1,5 +1,16 @@
 package io.minidote.sim;
 
+import io.minidote.sim.checker.WaitersAreServed;
+import io.minidote.sim.checker.WrongClocksEndSoon;
+import io.minidote.sim.checker.TransfersResume;
+import io.minidote.sim.checker.StabilityAdvances;
+import io.minidote.sim.checker.QuietWhenIdle;
+import io.minidote.sim.checker.CrossesOnce;
+import io.minidote.sim.checker.NoWaitExpires;
+import io.minidote.sim.checker.NothingSentTwice;
+import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.checker.Checker;
+import java.util.ArrayList;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.sim.checker.MemberFault;
@@ -17,6 +28,8 @@ import java.util.stream.Stream;
 /// in ranges with fixed features. Remembered seeds and tests depend on these ranges.
 record Setup(long seed, Kind kind, Set<Feature> features) {
 
+    /// All kinds but the first three are _scripts_: they have few faults, so bounds on bytes and
+    /// time hold in them.
     enum Kind {
         DRAWN,
         FIXED,
@@ -24,12 +37,20 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         ONLY_CACHE,
         /// The links are slow, and that is the only fault.
         ONLY_SLOW,
-
         /// Nodes restart cleanly and check their identity, and nothing fails.
         ONLY_RESTARTS,
-
         /// The nodes are at several sites, and nothing fails.
-        ONLY_SITES
+        ONLY_SITES,
+        /// Edges come and go among crashes and cuts, and then stay idle.
+        ONLY_EDGES,
+        /// The members visit a hub in turns.
+        ONLY_VISITS,
+        /// Empty nodes fetch states, one at a time, and are interrupted.
+        ONLY_TRANSFERS,
+        /// One clock is hours wrong, or all but one.
+        ONLY_WRONG_CLOCKS,
+        /// Clients wait for elements, and nothing fails.
+        ONLY_QUEUES
     }
 
     /// From this seed on, every third one has nodes that pause between pushes.
@@ -71,6 +92,17 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     /// The rest of those seeds copy large collections, too.
     static final long LARGE_COPIES_FROM = 22_900_000;
+
+    /// This and the next million seeds have the [#SCRIPTS] in turn.
+    static final long SCRIPTS_FROM = 23_000_000;
+
+    static final List<Kind> SCRIPTS =
+            List.of(
+                    Kind.ONLY_EDGES,
+                    Kind.ONLY_VISITS,
+                    Kind.ONLY_TRANSFERS,
+                    Kind.ONLY_WRONG_CLOCKS,
+                    Kind.ONLY_QUEUES);
 
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
@@ -115,7 +147,8 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Feature.WRONG_ROUTES,
                     Feature.EDGES,
                     Feature.EVICTION,
-                    Feature.WRITE_COPIES);
+                    Feature.WRITE_COPIES,
+                    Feature.OTHER_LIMITS);
 
     /// Remembered seeds whose faults need a cluster of hubs.
     private static final Set<Long> ONLY_HUBS =
@@ -171,7 +204,33 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         return new Setup(seed, Kind.DRAWN, features);
     }
 
+    private static Setup scripted(long seed) {
+        var kind = SCRIPTS.get((int) (seed % SCRIPTS.size()));
+        return new Setup(
+                seed,
+                kind,
+                switch (kind) {
+                    case ONLY_EDGES -> EnumSet.of(Feature.EDGES, Feature.CRASHES, Feature.CUTS);
+                    case ONLY_VISITS -> EnumSet.of(Feature.YEARS);
+                    case ONLY_TRANSFERS ->
+                            EnumSet.of(
+                                    Feature.TRANSFER_FAULTS,
+                                    Feature.CRASHES,
+                                    Feature.MANY_SESSIONS);
+                    case ONLY_WRONG_CLOCKS ->
+                            EnumSet.of(
+                                    seed % 2 == 0
+                                            ? Feature.WRONG_CLOCKS
+                                            : Feature.SKEWED_CLUSTER_TIME,
+                                    Feature.EXPIRY);
+                    default -> EnumSet.of(Feature.QUEUES, Feature.MANY_SESSIONS);
+                });
+    }
+
     private static Setup fixed(long seed, boolean isHonest) {
+        if (isHonest && isIn(seed, SCRIPTS_FROM)) {
+            return scripted(seed);
+        }
         if (isHonest && isIn(seed, SITES_FROM)) {
             return seed % 2 == 0
                     ? new Setup(
@@ -243,6 +302,23 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         return kind != Kind.DRAWN && kind != Kind.FIXED && kind != Kind.ONLY_CACHE;
     }
 
+    /// The checkers of every run, and the bound of this script. Each run needs its own.
+    List<Checker> checkers() {
+        var checkers = new ArrayList<>(Checkers.all());
+        switch (kind) {
+            case DRAWN, FIXED, ONLY_CACHE -> {}
+            case ONLY_SLOW -> checkers.add(new NothingSentTwice());
+            case ONLY_RESTARTS -> checkers.add(new NoWaitExpires());
+            case ONLY_SITES -> checkers.add(new CrossesOnce());
+            case ONLY_EDGES -> checkers.add(new QuietWhenIdle());
+            case ONLY_VISITS -> checkers.add(new StabilityAdvances());
+            case ONLY_TRANSFERS -> checkers.add(new TransfersResume());
+            case ONLY_WRONG_CLOCKS -> checkers.add(new WrongClocksEndSoon());
+            case ONLY_QUEUES -> checkers.add(new WaitersAreServed());
+        }
+        return checkers;
+    }
+
     boolean hasLargeKeys() {
         return isIn(seed, LARGE_KEYS_FROM);
     }
@@ -303,6 +379,8 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     /// Whether the run continues until the replicas have compared their clocks, which takes many
     /// events.
     boolean looksAtClocks() {
-        return has(Feature.CLOCK_JUMPS) && seed % (kind == Kind.DRAWN ? 9 : 4) == 0;
+        return has(Feature.WRONG_CLOCKS)
+                || has(Feature.SKEWED_CLUSTER_TIME)
+                || has(Feature.CLOCK_JUMPS) && seed % (kind == Kind.DRAWN ? 9 : 4) == 0;
     }
 }

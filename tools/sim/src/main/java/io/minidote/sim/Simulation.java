@@ -1,10 +1,10 @@
 package io.minidote.sim;
 
+import io.minidote.replica.Input;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Checker;
-import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
@@ -171,7 +171,7 @@ public final class Simulation {
 
     /// Runs the real replica with all checkers.
     public static SimulationResult run(SimulationOptions options) {
-        return run(options, Subject::real, Checkers.all());
+        return run(options, Subject::real, Setup.of(options).checkers());
     }
 
     /// Runs the replicas that `maker` makes with some checkers.
@@ -264,11 +264,11 @@ public final class Simulation {
         if (run.setup.looksAtClocks()) {
             lookAtClocks();
         }
-        if (run.has(Feature.EDGES)) {
+        if (run.is(Setup.Kind.ONLY_EDGES)) {
             stayIdle();
-            if (options.faulty().isEmpty() && !run.has(Feature.SLOW_LINKS) && isQuiet) {
-                forgetAnEdge();
-            }
+        }
+        if (run.has(Feature.EDGES) && !run.has(Feature.SLOW_LINKS) && isQuiet) {
+            forgetAnEdge();
         }
         options.faulty().ifPresent(this::turnFaulty);
     }
@@ -337,8 +337,7 @@ public final class Simulation {
     /// Lets the uplinks settle, and then runs for more than one of their intervals.
     private void stayIdle() {
         var greeting = SmallSettings.GREETING.toNanos() / 1_000;
-        run.tell(new Event.Settling());
-        pace.runFor(SETTLED_AFTER * greeting);
+        pace.runFor(2 * IDLE_FOR * greeting);
         run.tell(new Event.IdleBegan());
         pace.runFor(IDLE_FOR * greeting);
         run.tell(new Event.IdleEnded(IDLE_FOR));
@@ -389,6 +388,9 @@ public final class Simulation {
         run.tell(
                 new Event.ClocksRight(
                         DriftingClock.BEGINNING.plusNanos(run.agenda.micros() * 1_000)));
+        probes.writeEverywhere("with right clocks");
+        nodes.forEach(node -> node.hint(new Input.Capture()));
+        pace.runFor(Quiet.LAST_REPORTS_MICROS);
     }
 
     private void finishFaults(BooleanSupplier areOver) {

@@ -1,5 +1,7 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.Chance;
+import java.util.List;
 import io.minidote.sim.checker.MemberFault;
 import java.util.Optional;
 
@@ -17,6 +19,9 @@ public record SimulationOptions(long seed, int replicas, int steps, Optional<Mem
 
     private static final int REPLICAS = 3;
     private static final int STEPS = 5_000;
+
+    /// Parts the random numbers of the size from those of the run.
+    private static final long SALT = 21;
 
     public SimulationOptions {
         if (replicas < 1 || replicas > MAX_REPLICAS) {
@@ -44,13 +49,29 @@ public record SimulationOptions(long seed, int replicas, int steps, Optional<Mem
         return new SimulationOptions(seed, REPLICAS, STEPS);
     }
 
+    /// The run of a seed for which no size is given. Of the seeds from [#DRAWN_FROM] on, two in
+    /// five have another number of replicas, and two in five another length.
+    public static SimulationOptions drawn(long seed) {
+        if (seed < DRAWN_FROM) {
+            return of(seed);
+        }
+        var chance = new Chance(seed + SALT).split();
+        return new SimulationOptions(
+                seed,
+                chance.percent(60) ? REPLICAS : chance.pick(List.of(2, 2, 2, 4, 4, 5, 7)),
+                chance.percent(60)
+                        ? STEPS
+                        : chance.pick(List.of(800, 2_000, 2_000, 10_000, 20_000)));
+    }
+
     /// The command that repeats this run.
     public String command() {
         var command = new StringBuilder("minidote simulate --seed " + seed);
-        if (replicas != REPLICAS) {
+        var drawn = drawn(seed);
+        if (replicas != drawn.replicas || faulty.isPresent()) {
             command.append(" --replicas ").append(replicas);
         }
-        if (steps != STEPS) {
+        if (steps != drawn.steps || faulty.isPresent()) {
             command.append(" --steps ").append(steps);
         }
         faulty.ifPresent(fault -> command.append(" --faulty ").append(fault));

@@ -1,5 +1,7 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.Chance;
+import java.util.List;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Seeds;
@@ -9,7 +11,8 @@ import io.minidote.replica.WatchLimits;
 import io.minidote.state.DedupWindow;
 import java.time.Duration;
 
-/// The settings of simulated replicas. Their limits are small, so that short runs reach them.
+/// The settings of simulated replicas. Their limits are small, so that short runs reach them. With
+/// [Feature#OTHER_LIMITS], each start draws the least or a large value for some.
 final class SmallSettings {
 
     static final Duration GREETING = Duration.ofMillis(100);
@@ -26,32 +29,45 @@ final class SmallSettings {
 
     private SmallSettings() {}
 
-    private static ExchangeLimits limits(Run run) {
+    /// The choice of one start among the values of each limit.
+    private record Limits(boolean areDrawn, Chance chance) {
+        int of(int usual, int least, int large) {
+            return areDrawn ? chance.pick(List.of(usual, least, large)) : usual;
+        }
+    }
+
+    private static ExchangeLimits limits(Run run, Limits limits) {
         var transaction = run.setup.hasLargeKeys() ? 65_536 : 2_048;
+        var waiting = run.is(Setup.Kind.ONLY_SITES) || run.setup.hasLargeKeys() ? 100_000 : 6_000;
         return new ExchangeLimits(
                 transaction,
                 transaction,
-                run.is(Setup.Kind.ONLY_SITES) || run.setup.hasLargeKeys() ? 100_000 : 6_000,
-                4_096,
-                2L * transaction,
-                1_024,
-                2,
+                limits.of(waiting, transaction, 100_000),
+                limits.of(4_096, 1_024, 65_536),
+                limits.of(2 * transaction, transaction, 1_000_000),
+                limits.of(1_024, 1_024, 16_384),
+                limits.of(2, 1, 4),
                 Duration.ofMillis(30),
                 GREETING,
                 Duration.ofMillis(150));
     }
 
     static Settings of(SimulatedNode node, long freshCluster, long salt) {
+        var limits =
+                new Limits(
+                        node.run().has(Feature.OTHER_LIMITS),
+                        Feature.OTHER_LIMITS.chance(freshCluster));
+        node.run().tally.add(Count.LIMITS_DRAWN, limits.areDrawn() ? 1 : 0);
         return new Settings(
                 node.peers(),
                 Seeds.NONE,
                 node.startedOver(),
                 freshCluster,
-                limits(node.run()),
+                limits(node.run(), limits),
                 Duration.ofSeconds(60),
-                5,
-                5,
-                2,
+                limits.of(5, 1, 100),
+                limits.of(5, 1, 100),
+                limits.of(2, 1, 20),
                 Duration.ofSeconds(1),
                 node.memory(),
                 DEDUP,

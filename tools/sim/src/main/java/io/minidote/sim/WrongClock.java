@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
 import io.minidote.sim.random.Chance;
@@ -210,13 +211,13 @@ final class WrongClock {
         }
         run.tell(new Event.ClockChanged());
         run.tell(new Event.WrongClocksStopped());
-        pauseSessions(WrongClocksLeaveNoTrace.SILENCE_MICROS);
+        pauseSessions(WrongClocksEndSoon.SILENCE_MICROS);
         run.agenda.in(
-                WrongClocksLeaveNoTrace.SILENCE_MICROS + REQUESTS_MICROS,
+                WrongClocksEndSoon.SILENCE_MICROS + REQUESTS_MICROS,
                 () ->
                         pauseSessions(
                                 REPORT_MICROS
-                                        - WrongClocksLeaveNoTrace.SILENCE_MICROS
+                                        - WrongClocksEndSoon.SILENCE_MICROS
                                         - REQUESTS_MICROS));
         run.agenda.in(REPORT_MICROS, () -> run.tell(new Event.ClockHoursWrong(false)));
         run.agenda.in(REPORT_MICROS + REQUESTS_MICROS, () -> isMajorityPending = false);

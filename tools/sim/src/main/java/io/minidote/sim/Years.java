@@ -40,6 +40,9 @@ final class Years {
     /// The time that a calm visit lasts after the exchange of updates: four greetings.
     private static final long STAY_MICROS = 400_000;
 
+    /// The same in the script that judges stability. A new replica first listens for its peers.
+    private static final long LONG_STAY_MICROS = 1_500_000;
+
     private static final long LONGEST_VISIT_MICROS = 200_000_000;
 
     private final Run run;
@@ -193,7 +196,7 @@ final class Years {
                                         .allMatch(node -> node.published().clock().covers(shared)),
                 runFor);
         write(chance.pick(members));
-        runFor.accept(STAY_MICROS);
+        runFor.accept(run.is(Setup.Kind.ONLY_VISITS) ? LONG_STAY_MICROS : STAY_MICROS);
         var statuses = new ArrayList<Status>();
         for (var member : members) {
             member.inspect(statuses::add);

@@ -32,8 +32,8 @@ class BrokenClocksTest {
     @Test
     void momentsFollowTheTimestamps() {
         checker(NO_TRACE)
-                .from(10)
-                .in(with(Feature.WRONG_CLOCKS))
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
+                .within(40)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -49,7 +49,8 @@ class BrokenClocksTest {
     @Test
     void theTimeNeverGoesBack() {
         checker(NO_TRACE)
-                .in(with(Feature.WRONG_CLOCKS))
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
+                .within(40)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -68,9 +69,9 @@ class BrokenClocksTest {
 
     @Test
     void theClocksOfSilentMembersKeepCounting() {
-        checker(NO_TRACE)
-                .from(8)
-                .in(with(Feature.SKEWED_CLUSTER_TIME))
+        checker("wrong clocks end soon")
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
+                .within(30)
                 .notices(breaking(RepeatsReports::new));
     }
 

@@ -164,9 +164,8 @@ class BrokenFailoverTest {
 
     @Test
     void aMemberThatKnowsNoStartOfAnotherStaysSilent() {
-        checker("P15 failover")
+        checker("no wait expires")
                 .in(BrokenFailoverTest::withRestarts)
-                .from(9)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

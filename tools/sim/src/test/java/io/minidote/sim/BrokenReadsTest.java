@@ -239,8 +239,9 @@ class BrokenReadsTest {
 
     @Test
     void aWaitingRequestIsNotServedByANewElement() {
-        checker("each served in turn")
-                .from(32)
+        checker("waiters are served")
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_QUEUES))
+                .within(10)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -6,7 +6,6 @@ import io.minidote.broadcast.Frame;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
-import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;
@@ -126,9 +125,10 @@ final class BrokenReplicas {
                 var seed = (first + i) % seeds;
                 // A checker remembers its run.
                 var checkers =
-                        Checkers.all().stream()
+                        Setup.of(options.apply(seed)).checkers().stream()
                                 .filter(checker -> checker.promise().equals(promise))
                                 .toList();
+                assertThat(checkers).as("the checker of %s", promise).hasSize(1);
                 var result = Simulation.run(options.apply(seed), broken, checkers);
                 if (result.failure().isPresent()) {
                     seen.add(result.failure().get().promise());
@@ -154,6 +154,17 @@ final class BrokenReplicas {
             }
             assertThat(noticed).as("broken rules within %d seeds", SEEDS).containsAll(rules);
         }
+    }
+
+    /// The runs of one of the [Setup#SCRIPTS], by their numbers.
+    static LongFunction<SimulationOptions> script(Setup.Kind kind) {
+        return number ->
+                new SimulationOptions(
+                        Setup.SCRIPTS_FROM
+                                + number * Setup.SCRIPTS.size()
+                                + Setup.SCRIPTS.indexOf(kind),
+                        3,
+                        kind == Setup.Kind.ONLY_TRANSFERS ? 5_000 : 2_000);
     }
 
     static List<Action> publishing(List<Action> actions, UnaryOperator<View> change) {

@@ -648,7 +648,8 @@ class BrokenReplicationTest {
     @Test
     void aReceiverBeginsAgainAfterThreeSilentRequests() {
         checker("transfers resume")
-                .from(4)
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_TRANSFERS))
+                .within(20)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -20,7 +20,7 @@ class BrokenUplinksTest {
     @Test
     void aReplicaThatKeepsTheFastPace() {
         checker("quiet when idle")
-                .in(with(Feature.EDGES))
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_EDGES))
                 .within(5)
                 .notices(
                         breaking(real ->

@@ -73,16 +73,16 @@ class BrokenVisitsTest {
     @Test
     void aReplicaThatStartsWithoutItsReportsIsNoticed() {
         checker("stability advances")
-                .in(BrokenVisitsTest::calmVisits)
-                .from(1)
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_VISITS))
+                .within(10)
                 .notices(ignoring(Input.ReportsFound.class::isInstance));
     }
 
     @Test
     void aVisitorThatIgnoresRelayedReportsIsNoticed() {
         checker("stability advances")
-                .in(BrokenVisitsTest::calmVisits)
-                .from(1)
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_VISITS))
+                .within(10)
                 .notices(
                         ignoring(input ->
                                 input instanceof Input.Received(var envelope)

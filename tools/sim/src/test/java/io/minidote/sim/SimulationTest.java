@@ -38,12 +38,15 @@ class SimulationTest {
             runs.add(SimulationOptions.of(Setup.SITES_FROM + i));
             runs.add(SimulationOptions.of(Setup.DOCUMENTS_FROM + i));
         }
+        for (var i = 0; i < SEEDS / 4; i++) {
+            runs.add(new SimulationOptions(Setup.SCRIPTS_FROM + i, 3, 3_000));
+        }
         for (var i = 0; i < SEEDS / 40; i++) {
             runs.add(SimulationOptions.of(Setup.DOCUMENTS_AND_STRONG_FROM + i));
         }
 
         for (var i = 0; i < SEEDS; i++) {
-            runs.add(SimulationOptions.of(SimulationOptions.DRAWN_FROM + i));
+            runs.add(SimulationOptions.drawn(SimulationOptions.DRAWN_FROM + i));
         }
         var results = results(runs);
         assertThat(

@@ -2,7 +2,8 @@ package io.minidote.sim.checker;
 
 import java.util.List;
 
-/// All checkers, in the order of the promises.
+/// The checkers of every run, in the order of the promises. Bounds on bytes and time are not among
+/// them: each belongs to a script.
 public final class Checkers {
 
     private Checkers() {}
@@ -16,10 +17,6 @@ public final class Checkers {
                 new P4Converge(),
                 new NoFalseDifference(),
                 new P5Deliver(),
-                new NothingSentTwice(),
-                new CrossesOnce(),
-                new QuietWhenIdle(),
-                new TransfersResume(),
                 new P6Durable(),
                 new P7Once(),
                 new P8Available(),
@@ -28,7 +25,6 @@ public final class Checkers {
                 new OneMemberStays(),
                 new RemovalsEnd(),
                 new HubsIgnoreEdges(),
-                new StabilityAdvances(),
                 new P11Bounded(),
                 new P12Intact(),
                 new P14Linearizable(),

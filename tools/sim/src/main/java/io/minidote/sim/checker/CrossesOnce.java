@@ -10,7 +10,7 @@ import java.util.Set;
 /// On calm links, each update crosses once to each other site, and reports between sites are short.
 ///
 /// Looked at: all messages between sites in runs without faults, once the nodes have joined.
-final class CrossesOnce extends Checker {
+public final class CrossesOnce extends Checker {
     private static final long JOINED_MICROS = 1_500_000;
 
     /// The bytes that may cross again, in percent. A change of an entry repeats those on their way.
@@ -28,7 +28,7 @@ final class CrossesOnce extends Checker {
     private long reports;
     private long reportBytes;
 
-    CrossesOnce() {
+    public CrossesOnce() {
         super("crosses once");
     }
 

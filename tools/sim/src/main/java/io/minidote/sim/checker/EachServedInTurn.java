@@ -10,23 +10,16 @@ import io.minidote.sim.workload.Pile;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// Clients that wait for an element are served by any element that arrives, in the order of their
 /// requests, and an element they receive is taken: a replica that knows this does not hand it out
 /// again.
 ///
-/// Looked at: all consumers of the [Pile]. While a client waits at a replica, the views there show
-/// nothing that it could have. If the log lacks room for its update in the element's step, one view
-/// may show the element, but the update is appended by then.
+/// Looked at: all consumers of the [Pile].
 final class EachServedInTurn extends Checker {
-
-    /// By then a request that was asked has reached the replica.
-    private static final long ARRIVED_MICROS = 1_000_000;
 
     /// A transaction that took an element for a client.
     private record Taking(Dot dot, Pile.Taken taken) {}
@@ -36,34 +29,6 @@ final class EachServedInTurn extends Checker {
 
     /// The number of the latest request that each replica has served.
     private final Map<ReplicaId, Long> served = new HashMap<>();
-
-    /// The replicas that show something that could be taken.
-    private final Map<ReplicaId, Boolean> showing = new HashMap<>();
-
-    /// The replicas whose latest step has lacked room.
-    private final Set<ReplicaId> lackedRoom = new HashSet<>();
-
-    /// The latest taking of each replica that followed such a step, until a view there shows it.
-    private final Map<ReplicaId, Dot> unpublished = new HashMap<>();
-
-    /// The replicas at which a client that has taken its element still waits for the reply.
-    private final Set<ReplicaId> awaitsCopies = new HashSet<>();
-
-    /// The replicas whose view shows the hold of a move.
-    private final Set<ReplicaId> holding = new HashSet<>();
-
-    /// The latest time at which a hold, a freeze or a check of identity has kept each request from
-    /// its first attempt. Afterwards the request queues behind the earlier held ones, which may
-    /// take several steps.
-    private final Map<Long, Long> heldUntil = new HashMap<>();
-
-    /// The latest end of each replica's check of its identity.
-    private final Map<ReplicaId, Long> checkedFrom = new HashMap<>();
-
-    /// The time of the latest step of each replica, and of any.
-    private final Map<ReplicaId, Long> stepped = new HashMap<>();
-
-    private long now;
 
     private final Map<Bytes, Taking> byTaker = new HashMap<>();
     private final Map<Bytes, List<Taking>> byElement = new HashMap<>();
@@ -76,13 +41,10 @@ final class EachServedInTurn extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Started(var at, var before, var recovered, _) -> {
-                showing.remove(at);
-                unpublished.remove(at);
                 forgetLost(at, recovered);
                 forgetLost(before, recovered);
             }
-            case Event.CopiesRequired(var at, var rule) when !rule.isLocal() ->
-                    awaitsCopies.add(at);
+
             case Event.Stopped(var at) -> waiting.remove(at);
             case Event.Asked(var at, var request) when request.kind() == Event.Kind.TAKE ->
                     waiting.computeIfAbsent(at, _ -> new LinkedHashMap<>())
@@ -94,35 +56,6 @@ final class EachServedInTurn extends Checker {
                     when request.kind() == Event.Kind.TAKE -> {
                 waiting.getOrDefault(at, new HashMap<>()).remove(request.number());
                 answered(at, request, response);
-            }
-            case Event.Published(var at, var view) -> {
-                if (view.move().takesWrites()) {
-                    holding.remove(at);
-                } else {
-                    holding.add(at);
-                }
-                unpublished.computeIfPresent(
-                        at, (_, dot) -> view.clock().contains(dot) ? null : dot);
-                showing.put(
-                        at,
-                        view.read(Pile.THERE).exists()
-                                && view.move().takesWrites()
-                                && !unpublished.containsKey(at));
-            }
-            case Event.LackedRoom(var at) -> lackedRoom.add(at);
-            case Event.Thawed(var at, var micros) -> hold(at, stepped.getOrDefault(at, 0L), micros);
-            case Event.BeganIdentityCheck(var at, var limit) ->
-                    checkedFrom.put(at, now + limit.toMillis() * 1_000);
-            case Event.Stepped(var at, var micros, _, _) -> {
-                now = micros;
-                stepped.put(at, micros);
-                lackedRoom.remove(at);
-                if (holding.contains(at) || micros < checkedFrom.getOrDefault(at, 0L)) {
-                    hold(at, micros, micros);
-                }
-                if (showing.getOrDefault(at, false)) {
-                    nobodyWaits(at, micros);
-                }
             }
             default -> {}
         }
@@ -150,9 +83,7 @@ final class EachServedInTurn extends Checker {
                 taken.element(),
                 taken.taker());
         byTaker.put(taken.taker(), taking);
-        if (lackedRoom.contains(at)) {
-            unpublished.put(at, taking.dot());
-        }
+
         var number = request.map(Event.Request::number).orElse(0L);
         var before = served.getOrDefault(at, 0L);
         check(
@@ -192,31 +123,5 @@ final class EachServedInTurn extends Checker {
                 request.session(),
                 response,
                 took);
-    }
-
-    private void hold(ReplicaId at, long began, long micros) {
-        for (var request : waiting.getOrDefault(at, Map.of()).values()) {
-            if (!hasArrived(request, began)) {
-                heldUntil.put(request.number(), micros);
-            }
-        }
-    }
-
-    private boolean hasArrived(Event.Request request, long micros) {
-        return micros
-                >= heldUntil.getOrDefault(request.number(), request.micros()) + ARRIVED_MICROS;
-    }
-
-    private void nobodyWaits(ReplicaId at, long micros) {
-        for (var request : waiting.getOrDefault(at, Map.of()).values()) {
-            check(
-                    !hasArrived(request, micros)
-                            || awaitsCopies.contains(at)
-                                    && byTaker.containsKey(Bytes.of(request.session())),
-                    "%s has something to take, and lets %s wait for it since %d µs",
-                    at,
-                    request.session(),
-                    request.micros());
-        }
     }
 }

@@ -131,9 +131,6 @@ public sealed interface Event {
     /// A replica that starts found a frame in its log.
     record Replayed(ReplicaId at, Frame frame) implements Event {}
 
-    /// The links of this run are slow and may break, but no node crashes.
-    record OnlyLinksFail() implements Event {}
-
     /// A batch was divided, and has the clock of a later part with only refusals. Its answer
     /// follows.
     record EndRefused(Request request) implements Event {}
@@ -150,10 +147,7 @@ public sealed interface Event {
     /// A message leaves between an edge and a node outside its site, with or without a connection.
     record SentBeyondSite(String edge, Envelope envelope) implements Event {}
 
-    /// All nodes have the same data, and the clients have stopped. The last reports follow.
-    record Settling() implements Event {}
-
-    /// Those reports have had their time.
+    /// The cluster is quiet, and the last reports have had their time.
     record IdleBegan() implements Event {}
 
     /// This number of greetings has passed since then.

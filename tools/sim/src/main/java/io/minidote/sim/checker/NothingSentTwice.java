@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /// Looked at, in runs without crashes: no transaction or chunk enters a queue that still has a copy
 /// of it, unless that copy is behind a gap. And few bytes arrive at a replica that has applied
 /// them, from whichever peer: only a silent origin justifies a request to another replica.
-final class NothingSentTwice extends Checker {
+public final class NothingSentTwice extends Checker {
 
     /// The repeated bytes of transactions that a stall or a cut may cause: a window to each of two
     /// peers.
@@ -40,21 +40,17 @@ final class NothingSentTwice extends Checker {
     /// The first dots of the applied transactions, by the name of the replica.
     private final Map<String, Set<Dot>> applied = new HashMap<>(); // never iterated
 
-    private boolean isOn;
     private long arrived;
     private long repeated;
     private long silences;
 
-    NothingSentTwice() {
+    public NothingSentTwice() {
         super("nothing sent twice");
     }
 
     @Override
     public void on(Event event) {
-        isOn |= event instanceof Event.OnlyLinksFail;
-        if (!isOn) {
-            return;
-        }
+
         switch (event) {
             case Event.Queued(var to, var envelope) -> {
                 if (envelope.message() instanceof PeerMessage.Pull(var origin, var from)) {

@@ -16,8 +16,7 @@ import java.util.TreeMap;
 /// as far as a completed wait has covered them. Excused are waits for a member that is being
 /// forgotten, and clocks that were estimated for an earlier release: that needs a link which keeps
 /// the order of messages.
-///
-/// Also each wait that expires: one of the [WaitObstacles] must explain it.
+
 final class P15Failover extends Checker {
     private final Map<String, VectorClock> seen = new HashMap<>();
 
@@ -32,15 +31,13 @@ final class P15Failover extends Checker {
     /// The running replicas that have sent a probe in place of a question for a clock.
     private final Set<ReplicaId> estimating = new HashSet<>();
 
-    private final WaitObstacles obstacles = new WaitObstacles();
-
     P15Failover() {
         super("P15 failover");
     }
 
     @Override
     public void on(Event event) {
-        obstacles.on(event);
+
         switch (event) {
             case Event.Waited(var wait, var from, var to, var shown)
                     when remains(from)
@@ -54,13 +51,7 @@ final class P15Failover extends Checker {
                     when envelope.message() instanceof PeerMessage.Probe(var number)
                             && number < 0 ->
                     estimating.add(at);
-            case Event.WaitExpired wait ->
-                    check(
-                            !remains(wait.at()) || obstacles.explain(wait),
-                            "the %s of %s has expired although all links and nodes were healthy: %s",
-                            wait.kind(),
-                            wait.at(),
-                            wait.why());
+
             case Event.Stopped(var at) -> estimating.remove(at);
             case Event.RolledBack(var at) -> {
                 forgotten.add(at);

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 ///
 /// Looked at while one clock is hours wrong: the timestamps of new transactions, and the time of
 /// views. A clock that is the only one among its members is their majority, and ends these checks.
-/// An edge has the time of its uplink, so it is excused while that has given it a wrong one.
-/// Otherwise it never goes back behind the floor that it has stored, even if its clock does.
+/// An edge has the time of its uplink, so it is excused if that has given it a wrong one. Otherwise
+/// it never goes back behind the floor that it has stored, even if its clock does.
 ///
 /// Looked at when all clocks are right again: the time by which the newest view of each replica
 /// hides what has expired. A key that is to expire later than now would be gone by a view that is
@@ -44,7 +44,12 @@ final class RightTime extends Checker {
     private final Set<ReplicaId> dated = new TreeSet<>();
 
     private final Map<ReplicaId, Instant> floors = new TreeMap<>();
-    private final MisledEdges misledEdges = new MisledEdges();
+    private final Set<String> edges = new TreeSet<>();
+
+    /// The edges that have heard a wrong time from their uplink. They have no other clock to
+    /// compare with.
+    private final Set<String> misled = new TreeSet<>();
+
     private Optional<String> wrong = Optional.empty();
     private Instant now = Instant.EPOCH;
 
@@ -54,13 +59,19 @@ final class RightTime extends Checker {
 
     @Override
     public void on(Event event) {
-        misledEdges.on(event);
+
         if (event instanceof Event.Appended(var at, var tagged)
                 && tagged.first().replica().equals(at)) {
             compareWithFloor(at, tagged.time().instant());
         }
         switch (event) {
             case Event.Stepped stepped -> now = stepped.clock();
+            case Event.EdgeAdded(var node) -> edges.add(node);
+            case Event.Received(var at, var envelope, _)
+                    when edges.contains(at.name()) && !edges.contains(envelope.from().name()) ->
+                    WrongClocksLeaveNoTrace.timeIn(envelope.message())
+                            .filter(time -> !isRight(time.agreed().orElse(time.clock())))
+                            .ifPresent(_ -> misled.add(at.name()));
             case Event.Started start -> agreed.remove(start.at());
             case Event.OnlyWrongClock(var node) ->
                     wrong = Optional.of(node).filter(it -> !isAlone(it));
@@ -90,7 +101,10 @@ final class RightTime extends Checker {
                 var there = outcomes.stream().map(Event.Outcome::at).toList();
                 views.keySet().retainAll(there);
             }
-            case Event.ClocksRight(var end) -> views.forEach((at, time) -> compare(at, time, end));
+            case Event.ClocksRight(var end) -> {
+                misled.clear();
+                views.forEach((at, time) -> compare(at, time, end));
+            }
             default -> {}
         }
     }
@@ -122,7 +136,7 @@ final class RightTime extends Checker {
 
     private void compareWithFloor(ReplicaId edge, Instant time) {
         var floor = floors.get(edge);
-        if (floor != null && isRight(floor) && !misledEdges.contains(edge)) {
+        if (floor != null && isRight(floor) && !excused(misled.contains(edge.name()))) {
             check(
                     time.isAfter(floor) || isRight(time),
                     "the edge %s has stored the floor %s, and has the time %s",
@@ -144,7 +158,7 @@ final class RightTime extends Checker {
     /// The group of strong keys has the time of its leader, which may be the wrong node.
     private boolean isBound(ReplicaId at) {
         return wrong.isPresent()
-                && !misledEdges.contains(at)
+                && !excused(misled.contains(at.name()))
                 && !at.name().equals(StrongFact.GROUP_NAME)
                 && (!wrong.get().equals(at.name()) && dated.contains(at) || agreed.contains(at));
     }

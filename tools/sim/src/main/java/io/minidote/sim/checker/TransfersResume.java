@@ -2,28 +2,22 @@ package io.minidote.sim.checker;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
-import io.minidote.state.MemoryLimit;
-import io.minidote.transaction.Transaction;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A pause or an outage costs no received byte of a state.
 ///
 /// A running receiver never requests a chunk that it has acknowledged. It cancels a transfer only
-/// for a cause other than silence, or after the documented number of requests. Transfers from
-/// earlier releases are not judged.
-final class TransfersResume extends Checker {
+/// for a cause other than silence, or after the documented number of requests.
+public final class TransfersResume extends Checker {
 
     /// The requests for one chunk before a receiver may give up.
     private static final int OUTAGE = 74;
 
-    /// The same if it has received few bytes, the donor is forgotten, or the state came over an
-    /// uplink.
+    /// The same if it has received few bytes.
     private static final int INTERRUPTION = 5;
 
     private static final int FEW_BYTES = 8 << 10;
@@ -63,11 +57,8 @@ final class TransfersResume extends Checker {
     }
 
     private final Map<ReplicaId, Receiver> receivers = new TreeMap<>();
-    private final Map<ReplicaId, MemoryLimit> memory = new TreeMap<>();
-    private final Set<ReplicaId> forgotten = new TreeSet<>();
-    private final Set<String> edges = new TreeSet<>();
 
-    TransfersResume() {
+    public TransfersResume() {
         super("transfers resume");
     }
 
@@ -79,11 +70,7 @@ final class TransfersResume extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Started started -> receivers.remove(started.at());
-            case Event.EdgeAdded(var node) -> edges.add(node);
-            case Event.MemoryLimited(var at, var limit) -> memory.put(at, limit);
-            case Event.Appended(_, var tagged)
-                    when tagged.payload() instanceof Transaction.Forgotten(var member) ->
-                    forgotten.add(member);
+
             case Event.StateFileEnded(var at) -> receiver(at).allowEnd(_ -> true);
             case Event.Received(var at, var envelope, _) ->
                     received(receiver(at), envelope.from(), envelope.message());
@@ -138,15 +125,9 @@ final class TransfersResume extends Checker {
 
     private void cancelled(ReplicaId at, Transfer transfer) {
         var bytes = transfer.bytesBefore(transfer.acknowledged);
-        var mayStayAway =
-                forgotten.contains(transfer.donor)
-                        || edges.contains(at.name()) != edges.contains(transfer.donor.name());
-        var least = bytes >= FEW_BYTES && !mayStayAway ? OUTAGE : INTERRUPTION;
+        var least = bytes >= FEW_BYTES ? OUTAGE : INTERRUPTION;
         check(
-                transfer.requests >= least
-                        || transfer.mayEnd
-                        || !memory.getOrDefault(at, MemoryLimit.NONE)
-                                .fits(transfer.bytesBefore(Integer.MAX_VALUE)),
+                transfer.requests >= least || transfer.mayEnd,
                 "%s has dropped %d bytes of the state of %s after %d requests instead of %d",
                 at,
                 bytes,

@@ -17,7 +17,7 @@ import java.util.Map;
 ///
 /// Looked at: the answers to clients. Two kinds don't count: those whose updates were lost with a
 /// disk or a forgotten replica, and those in a window that is repeated after its removal. That
-/// needs a jump of the clocks, or a remover whose time is a whole window beyond its end.
+/// needs a remover whose time is a whole window beyond its end.
 public final class WithinTheLimit extends Checker {
 
     /// @param name of the client's session
@@ -43,8 +43,6 @@ public final class WithinTheLimit extends Checker {
     /// The timestamp of the first removal of each window.
     private final Map<Location, Instant> removed = new HashMap<>(); // never iterated
 
-    private boolean hasClockJumped;
-
     WithinTheLimit() {
         super("within the limit");
     }
@@ -52,7 +50,6 @@ public final class WithinTheLimit extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.ClockChanged() -> hasClockJumped = true;
             case Event.Appended(_, var tagged) -> {
                 for (var effect : tagged.payload().effects()) {
                     if (effect.key().bucket().equals(Limit.BUCKET) && effect.removes()) {
@@ -73,7 +70,7 @@ public final class WithinTheLimit extends Checker {
                                 .orElseThrow();
                 var window = new Limit.Window(client.limit, answer.window().toEpochMilli());
                 require(clock.get(at) > 0, "%s has allowed a request without an update", at);
-                if (!isRepeated(window)) {
+                if (!excused(isRepeated(window))) {
                     allowed.add(new Allowed(window, client.cost, new Dot(at, clock.get(at))));
                 }
             }
@@ -86,8 +83,7 @@ public final class WithinTheLimit extends Checker {
     private boolean isRepeated(Limit.Window window) {
         var removal = removed.get(window.location());
         return removal != null
-                && (hasClockJumped
-                        || removal.toEpochMilli() >= window.start() + 2 * window.limit().millis());
+                && removal.toEpochMilli() >= window.start() + 2 * window.limit().millis();
     }
 
     private void count(VectorClock kept) {

@@ -1,13 +1,12 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.state.StrongFact;
-import io.minidote.transaction.Transaction;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The faults of nodes and links that can make a wait of P15 expire.
-final class WaitObstacles {
+/// While nodes only restart, each wait of P15 ends before its limit. A wait may expire only after
+/// updates were dropped or lost, and a drain also if its receivers were away.
+public final class NoWaitExpires extends Checker {
     /// A fault has effects for this long: a member counts as silent after 300 ms, and a request is
     /// repeated after 150 ms.
     private static final long AFTERMATH_MICROS = 450_000;
@@ -15,34 +14,39 @@ final class WaitObstacles {
     /// The start of each running replica.
     private final Map<ReplicaId, Long> started = new TreeMap<>();
 
-    /// The latest time at which each replica has dropped updates: without room in its log or
-    /// memory, or before a state transfer ended.
+    /// The latest time at which each replica has dropped updates: without room in its log, or
+    /// before a state transfer ended.
     private final Map<ReplicaId, Long> dropped = new TreeMap<>();
 
     private long now;
-    private long latestFault = Long.MIN_VALUE;
 
-    void on(Event event) {
+    public NoWaitExpires() {
+        super("no wait expires");
+    }
+
+    @Override
+    public void on(Event event) {
         switch (event) {
             case Event.Stepped stepped -> now = stepped.micros();
             case Event.Started start -> started.put(start.at(), now);
             case Event.Stopped(var at) -> started.remove(at);
-            case Event.Appended(_, var tagged)
-                    when tagged.payload() instanceof Transaction.Forgotten ->
-                    latestFault = now;
             case Event.LackedRoom(var at) -> dropped.put(at, now);
-            case Event.Measured it when it.status().memory().holdsBackPeers() ->
-                    dropped.put(it.at(), now);
-            case Event.Adopted(var at, _) when !at.name().equals(StrongFact.GROUP_NAME) ->
-                    dropped.put(at, now);
-            case Event.ClockChanged _ -> latestFault = now;
+            case Event.Adopted(var at, _) -> dropped.put(at, now);
+
+            case Event.WaitExpired wait ->
+                    check(
+                            excused(explain(wait)),
+                            "the %s of %s has expired although all links and nodes were healthy: %s",
+                            wait.kind(),
+                            wait.at(),
+                            wait.why());
             default -> {}
         }
     }
 
-    boolean explain(Event.WaitExpired wait) {
+    private boolean explain(Event.WaitExpired wait) {
         var since = wait.began() - AFTERMATH_MICROS;
-        if (Math.max(latestFault, wait.linksHealthySince()) >= since) {
+        if (wait.linksHealthySince() >= since) {
             return true;
         }
         return wait.kind().equals("drain")
