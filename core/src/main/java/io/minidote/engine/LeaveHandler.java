@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.life.Obstacle;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
@@ -63,6 +64,8 @@ final class LeaveHandler {
     void leave(CallId id, Instant deadline, boolean rebuilds) {
         if (!context.life.isComplete() || context.life.hasEnded()) {
             context.reply(id, context.loading());
+        } else if (!rebuilds && context.life.permits().has(Obstacle.REISSUING)) {
+            context.reply(id, context.loading()); // no member has the archived writes yet
         } else if (context.life.isLeaving()) {
             context.reply(id, new Response.Refused("this replica is leaving already"));
         } else if (isLast()) {

@@ -11,38 +11,65 @@ import java.util.Optional;
 /// later its successor reissues the first update, and the key has expired at once. If that update
 /// became stable, a member would remove the key before the extension is reissued.
 ///
-/// The floor rises again when the reissues stall, because they may wait for a removal or for
-/// memory. Both need stability.
+/// The floor rises again when an obstacle lasts, because a removal, memory and room on the disk
+/// need stability. A reissue that is only slow or frozen keeps it.
 final class ReissueFloor {
 
-    /// The time without a reissue after which the floor rises, in greetings.
+    /// The time at an obstacle after which the floor rises, in greetings.
     private static final int PATIENCE = 5;
 
     private final ReplicaContext context;
 
+    /// Whether the node will tell the end of the reissue.
+    private boolean hasBegun;
+
     /// The published clock before the first reissue; empty if the floor is free.
     private Optional<VectorClock> held = Optional.empty();
 
+    private boolean isObstructed;
+
+    /// The end of the hold, while the reissue is obstructed.
     private Instant until = Instant.MIN;
 
     ReissueFloor(ReplicaContext context) {
         this.context = context;
     }
 
+    /// @param continues whether a run before this start may have held the floor
+    void begin(boolean continues) {
+        hasBegun = true;
+        held = continues ? Optional.of(context.published().stable()) : Optional.empty();
+    }
+
     /// Notes that an update is reissued or listed in this step.
     void hold() {
-        if (!isHeld()) {
+        if (hasBegun && !isHeld()) {
             held = Optional.of(context.published().clock());
         }
+        extend();
+    }
+
+    void obstructed(boolean isNow) {
+        if (!isHeld()) {
+            held = Optional.empty();
+        }
+        if (isNow && !isObstructed) {
+            extend();
+        }
+        isObstructed = isNow;
+    }
+
+    private void extend() {
         until = context.time.steady().plus(context.time.greetings(PATIENCE));
     }
 
-    void release() {
+    void end() {
+        hasBegun = false;
         held = Optional.empty();
     }
 
     boolean isHeld() {
-        return held.isPresent() && context.time.steady().isBefore(until);
+        return held.isPresent() && (!isObstructed || context.time.steady().isBefore(until));
     }
 
     /// The events of `clock` that may become stable.

@@ -321,6 +321,8 @@ public final class Replica {
                 }
             }
             context.begin(remoteApplier::waits);
+            // The first greeting has the floor that the reissue holds.
+            inputs.stream().filter(Input.Reissuing.class::isInstance).forEach(this::handle);
             peerReports.sites.followMembers();
             expiryCollector.made(context.published());
         } else if (mergeHandler.hasHandedOver()) { // the node answers all requests

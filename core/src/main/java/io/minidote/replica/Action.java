@@ -169,8 +169,8 @@ public sealed interface Action {
         }
     }
 
-    /// The node is not ready, because it was forgotten or lacks its archived writes; or it is ready
-    /// again. Comes after each change.
+    /// The node is not ready, because it was forgotten; or it is ready again. Comes after each
+    /// change.
     ///
     /// @param isForgotten whether this replica waits for the end of its own removal. A hub then
     ///   sends its edges away, because that removal needs their reports at another hub

@@ -182,6 +182,11 @@ public sealed interface Input {
     /// @param writes as in the latest [Action.StartOver]; empty if that is unknown
     record Reissuing(Optional<VectorClock> writes) implements OfReturn {}
 
+    /// The reissue has met an obstacle, or has passed it.
+    ///
+    /// @param obstacle the words for the operator that follow "wait for"
+    record ReissueWaits(Optional<String> obstacle) implements OfReturn {}
+
     /// Each archived update is in the published view, or listed.
     record AllReissued() implements OfReturn {}
 

@@ -7,6 +7,9 @@ import static io.minidote.engine.RemovalScenario.increment;
 import static io.minidote.engine.RemovalScenario.unshared;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.crdt.Expiry;
@@ -33,6 +36,23 @@ class ReissuedExpiryTest {
                 .containsExactly(Bytes.of("first"), Bytes.of("second"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongPauseOrARestartBeforeTheExtensionRemovesNothing(boolean restarts) {
+        writeTwice(add("second"), expireIn(3_600_000));
+        var updates = comeBack();
+        var machine = cluster.machine("c");
+        var _ = new Successor(machine).reissueAll(updates.subList(0, updates.size() - 1));
+        if (restarts) {
+            machine.restart();
+        }
+        pass(20);
+        var _ = new Successor(machine).reissue(updates.getLast());
+        pass(1);
+        assertThat(cluster.machine("a").view.read(SET).value())
+                .containsExactly(Bytes.of("first"), Bytes.of("second"));
+    }
+
     @Test
     void aKeyThatHasExpiredStaysGone() {
         writeTwice(add("second"));
@@ -43,22 +63,25 @@ class ReissuedExpiryTest {
     }
 
     @Test
-    void theReissuesBecomeStableWhenTheyEndOrStall() {
+    void theReissuesBecomeStableWhenTheyEndOrAnObstacleLasts() {
         writeTwice(add("second"));
         var updates = comeBack();
         var machine = cluster.machine("c");
         var successor = new Successor(machine);
         var _ = successor.reissue(updates.getFirst());
         var first = machine.view.clock();
+        pass(8);
+        machine.step(new Input.ReissueWaits(Optional.of("memory")));
         pass(3);
         assertThat(cluster.machine("a").view.stable().covers(first)).isFalse();
         pass(5);
         assertThat(cluster.machine("a").view.stable().covers(first)).isTrue();
 
         var _ = successor.reissue(updates.get(1));
+        machine.step(new Input.ReissueWaits(Optional.empty()));
         var second = machine.view.clock();
         machine.step(new Input.AllReissued());
-        pass(3);
+        pass(8);
         assertThat(cluster.machine("a").view.stable().covers(second)).isTrue();
     }
 
@@ -85,6 +108,8 @@ class ReissuedExpiryTest {
         cluster.wipe("c", 33);
         cluster.heal("c");
         cluster.settle();
+        cluster.machine("c").atStart = List.of(new Input.Reissuing(Optional.empty()));
+        cluster.machine("c").step(new Input.Reissuing(Optional.empty()));
         var cut = cluster.machine("c").view.membership().retired().get(old.id).at();
         return unshared(old, cut).stream()
                 .filter(update -> update.first().counter() <= written)
@@ -99,6 +124,7 @@ class ReissuedExpiryTest {
             var _ = successor.reissue(update);
             pass(1);
         }
+        cluster.machine("c").step(new Input.AllReissued());
         assertThat(successor.listed).isEmpty();
     }
 

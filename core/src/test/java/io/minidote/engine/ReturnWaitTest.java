@@ -126,6 +126,11 @@ class ReturnWaitTest extends RemovalScenario {
         runUntil(cluster, () -> c.startOver);
         var next = successor();
         assertThat(next.update(increment(1))).isInstanceOf(Response.Loading.class);
+        cluster.pass(7_000);
+        cluster.settle();
+        assertThat(next.update(increment(1))).isInstanceOf(Response.Loading.class);
+        assertThat(next.ask(id -> new Input.Leave(id, cluster.now.plusSeconds(1))))
+                .isInstanceOf(Response.Loading.class);
 
         next.step(new Input.AllReissued());
         assertThat(next.update(increment(1))).isInstanceOf(Response.Updated.class);
@@ -133,17 +138,22 @@ class ReturnWaitTest extends RemovalScenario {
     }
 
     @Test
-    void afterAMemberOfAnEarlierReleaseTheSuccessorServesWithoutBeingReady() {
+    void aSuccessorThatWaitsNamesItsObstacleAndLetsTheOperatorRemoveIt() {
         cluster.releases.put("a", Release.LEVEL_SIX);
         a.restart();
         forgetWhileAnotherIsAway(true);
         assertThat(c.startOver).isTrue();
 
         var next = successor();
-        assertThat(next.replica.isReadable()).isFalse();
+        next.step(new Input.ReissueWaits(Optional.of("the removal of c")));
         cluster.settle();
-        assertThat(next.update(increment(1))).isInstanceOf(Response.Updated.class);
-        assertThat(obstacle(next)).get().asString().contains("removal of its earlier replica");
+        assertThat(next.update(increment(1)))
+                .isEqualTo(
+                        new Response.Loading(
+                                "repeating the writes of an earlier replica, which wait for the removal of c"));
+
+        forceOut(next, "b");
+        runUntil(cluster, () -> membership(next).retired().containsKey(C));
     }
 
     @Test

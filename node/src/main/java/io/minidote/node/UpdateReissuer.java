@@ -2,11 +2,11 @@ package io.minidote.node;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import java.util.Optional;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.reissue.ArchivedWrites;
 import io.minidote.reissue.ReissueProgress;
 import io.minidote.reissue.Return;
-import io.minidote.reissue.Return.Obstacle;
 import io.minidote.reissue.Return.Step;
 import io.minidote.replica.Response;
 import io.minidote.storage.NodeStorage;
@@ -20,7 +20,7 @@ import java.util.concurrent.Semaphore;
 final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
-    private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(5);
+    private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
     private static final Duration LOG_EVERY = Duration.ofSeconds(5);
 
@@ -56,6 +56,11 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         return machine.isFinished();
     }
 
+    @Override
+    public Optional<String> obstacle() {
+        return machine.obstacle();
+    }
+
     /// The progress with each archived replica since the start.
     List<ReissueProgress> progress() {
         return machine.progress();
@@ -78,13 +83,19 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 carryOut(machine.next(replica.view(), replica.log()));
             } catch (OutOfMemoryError _) {
                 machine.close();
-                Thread.sleep(1_000);
+                pause(machine.lackOfMemory(true));
+            } catch (RuntimeException broken) {
+                if (isWarningDue()) {
+                    LOG.error("archived updates can't be repeated", broken);
+                }
+                machine.abandon(broken);
+                Thread.sleep(RETRY);
             }
-        } catch (IOException failed) {
+        } catch (IOException _) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            await("their archive: " + failed.getMessage());
+            pause(new Step.Wait(true)); // the obstacle names it
         }
     }
 
@@ -95,7 +106,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 replica.ask(_ -> {}, forget::request);
                 Thread.sleep(LOOK_AGAIN);
             }
-            case Step.Wait(var obstacle) -> await(obstacle);
+            case Step.Wait wait -> pause(wait);
             case Step.Finished(var progress) ->
                     LOG.info(
                             "recovered updates that only {} had: {}; details in {}",
@@ -113,9 +124,9 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     private void reissue(Step.Reissue batch) throws InterruptedException {
         if (batch.longestFrame() >= MemoryGuard.LARGE
                 && !memory.announce(batch.longestFrame(), System.nanoTime())) {
-            await(Obstacle.MEMORY);
+            pause(machine.lackOfMemory(true));
         } else if (memory.isPaused()) {
-            Thread.sleep(LOOK_AGAIN);
+            pause(machine.lackOfMemory(false));
         } else {
             logProgress();
             var answer = new ArrayBlockingQueue<Response>(1);
@@ -139,22 +150,20 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         }
     }
 
-    private void await(Obstacle obstacle) throws InterruptedException {
-        switch (obstacle) {
-            case MEMBERSHIP, REPLICA -> Thread.sleep(LOOK_AGAIN);
-            case MEMORY -> await("memory; remove data, or raise memory.max or memory.total");
-            case DISK -> await("room on the disk");
+    private void pause(Step.Wait wait) throws InterruptedException {
+        var of = machine.unfinished().map(ReissueProgress::of);
+        var missing = machine.obstacle();
+        if (wait.isLong() && of.isPresent() && missing.isPresent() && isWarningDue()) {
+            LOG.warn("the updates that only {} had wait for {}", of.get(), missing.get());
         }
+        Thread.sleep(wait.isLong() ? RETRY : LOOK_AGAIN);
     }
 
-    private void await(String resource) throws InterruptedException {
-        if (System.nanoTime() - nextWarning >= 0) {
+    private boolean isWarningDue() {
+        var isDue = System.nanoTime() - nextWarning >= 0;
+        if (isDue) {
             nextWarning = System.nanoTime() + WARN_EVERY.toNanos();
-            machine.unfinished()
-                    .ifPresent(it ->
-                            LOG.warn(
-                                    "the updates that only {} had wait for {}", it.of(), resource));
         }
-        Thread.sleep(RETRY_WHEN_FULL);
+        return isDue;
     }
 }

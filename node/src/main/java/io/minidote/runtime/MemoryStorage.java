@@ -20,6 +20,7 @@ public final class MemoryStorage implements NodeStorage {
     private final List<ReplicaId> earlier = new ArrayList<>();
     private MemoryDisk log = new MemoryDisk("log");
     private MemoryDisk snapshots = new MemoryDisk("snapshots");
+    private MemoryDisk notes = new MemoryDisk("aside");
     private ReplicaId replica;
 
     public MemoryStorage(ReplicaId replica) {
@@ -39,7 +40,8 @@ public final class MemoryStorage implements NodeStorage {
 
     @Override
     public void setAside(long incarnation) {
-        aside.put(replica, new Aside(log, snapshots, new MemoryDisk("aside")));
+        aside.put(replica, new Aside(log, snapshots, notes));
+        notes = new MemoryDisk("aside");
         log = new MemoryDisk("log");
         snapshots = new MemoryDisk("snapshots");
         renew(incarnation);
@@ -68,6 +70,11 @@ public final class MemoryStorage implements NodeStorage {
     @Override
     public Disk notesOn(ReplicaId earlier) {
         return Objects.requireNonNull(aside.get(earlier)).notes();
+    }
+
+    @Override
+    public Disk prepareNotes() {
+        return notes;
     }
 
     @Override

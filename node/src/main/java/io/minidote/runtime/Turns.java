@@ -260,7 +260,7 @@ final class Turns {
             inputs.add(new Input.Expelled(toldExpelled));
         }
         addConnecting(inputs);
-        archived.addIfEnded(now, inputs);
+        archived.addNews(now, inputs);
         for (var peer : backlogged) {
             inputs.add(new Input.Arriving(peer)); // or its updates would be pulled from others
         }
@@ -609,12 +609,12 @@ final class Turns {
     /// Sets the data aside and goes on as a new replica that has nothing yet.
     private void startOver() throws IOException {
         var ending = startingOver.orElseThrow();
-        var ended = node.storage.replica();
         LOG.warn("{}: its data is set aside, and it starts over", ending.why());
         var progress = "starting over as a new replica";
         node.endIncarnation(progress, new Response.Loading(progress));
+        archived.prepare(ending);
         node.storage.setAside(Incarnation.nonZero());
-        archived.add(node.storage.notesOn(ended), ending);
+        archived.begin();
         reloading = Optional.of(List.of());
     }
 

@@ -103,6 +103,11 @@ final class FaultyStorage implements NodeStorage {
     }
 
     @Override
+    public Disk prepareNotes() {
+        return storage.prepareNotes();
+    }
+
+    @Override
     public Disk log() {
         return log;
     }

@@ -7,6 +7,7 @@ import static io.minidote.node.Nodes.told;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.RandomAccessFile;
 import io.minidote.membership.Upgrade;
 import io.minidote.node.report.Unready;
 import io.minidote.storage.DataDirectory;
@@ -40,12 +41,14 @@ class ReturnReadinessTest {
     }
 
     private static void awaitReturning(Node node, String words) {
+        awaitUnready(node, Unready.Kind.RETURNING, words);
+    }
+
+    private static void awaitUnready(Node node, Unready.Kind kind, String words) {
         await().atMost(LONG)
                 .until(() ->
                         node.readiness().reasons().stream()
-                                .anyMatch(it ->
-                                        it.kind() == Unready.Kind.RETURNING
-                                                && it.text().contains(words)));
+                                .anyMatch(it -> it.kind() == kind && it.text().contains(words)));
     }
 
     private static void assertReadyOnlyWith(Node node, String... writes) {
@@ -79,19 +82,33 @@ class ReturnReadinessTest {
     }
 
     @Test
-    void aSuccessorThatWaitsForTheRemovalServesWithoutBeingReady() throws IOException {
+    void aSuccessorLoadsWhileItWaitsForTheRemovalOrForAReadableArchive() throws IOException {
         try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
             forgetWhileAnotherIsAway(nodes);
             nodes.close("c");
+            Path segment;
             try (var data = DataDirectory.open(nodes.data("c"), "c", 1)) {
-                data.setAside(7); // as an earlier release does at once
+                data.setAside(7); // as a copy does at once
+                var log = data.logAside(data.earlier().getLast()).orElseThrow();
+                var names = log.list().stream().filter(name -> name.endsWith(".log"));
+                segment = Path.of(log.path(names.findFirst().orElseThrow()));
             }
+            flipFirstByte(segment);
             var c = nodes.open("c");
-            awaitReturning(c, "removal of its earlier replica");
-            added(c, "meanwhile");
+            awaitUnready(c, Unready.Kind.LOADING, "start or forget the absent members");
 
             nodes.open("b");
-            assertReadyOnlyWith(c, "meanwhile", "sale");
+            awaitUnready(c, Unready.Kind.LOADING, segment.getFileName().toString());
+            flipFirstByte(segment);
+            assertReadyOnlyWith(c, "sale");
+        }
+    }
+
+    private static void flipFirstByte(Path path) throws IOException {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            var first = file.read();
+            file.seek(0);
+            file.write(~first);
         }
     }
 

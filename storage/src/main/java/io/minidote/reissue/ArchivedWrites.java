@@ -29,6 +29,9 @@ public final class ArchivedWrites {
 
         /// Whether all archived updates are reissued or listed.
         boolean isFinished();
+
+        /// As in [Input.ReissueWaits].
+        Optional<String> obstacle();
     }
 
     /// The file beside the archived data with the clock of its writes.
@@ -43,6 +46,9 @@ public final class ArchivedWrites {
     /// Whether the replica waits for [Input.AllReissued].
     private boolean isAwaited;
 
+    /// The obstacle that the replica knows.
+    private Optional<String> told = Optional.empty();
+
     private Instant nextLook = Instant.EPOCH;
 
     public ArchivedWrites(Archives storage, Reissuer reissuer) {
@@ -50,9 +56,12 @@ public final class ArchivedWrites {
         this.reissuer = reissuer;
     }
 
-    /// Notes the writes of the data that has just been archived, and begins to reissue them.
-    /// Without the file, the successor is ready only after that work.
-    public void add(Disk archive, Action.StartOver ending) throws IOException {
+    /// Notes the fork and the writes of the present replica, before its data is archived. After a
+    /// crash, an archive without its fork would count the writes of a copy as those of its
+    /// original.
+    public void prepare(Action.StartOver ending) throws IOException {
+        var archive = storage.prepareNotes();
+        archive.deleteIfPresent(FILE);
         if (ending.common().isPresent()) {
             Divergence.write(archive, ending.common().getAsLong());
         }
@@ -66,12 +75,18 @@ public final class ArchivedWrites {
                 // The file only shortens a wait.
             }
         }
+        archive.sync();
+    }
+
+    /// Begins to reissue the data that has just been archived.
+    public void begin() {
         reissuer.begin();
     }
 
     /// Adds the input for the first step of an incarnation.
     public void addFirst(List<Input> inputs) throws IOException {
         var archived = storage.setAside();
+        told = Optional.empty();
         isAwaited = !archived.isEmpty() && !reissuer.isFinished();
         if (isAwaited) {
             inputs.add(new Input.Reissuing(read(storage.notesOn(archived.getLast()))));
@@ -89,11 +104,18 @@ public final class ArchivedWrites {
                 : Optional.empty();
     }
 
-    /// Adds the input for a turn, when the work has ended.
-    public void addIfEnded(Instant now, List<Input> inputs) {
-        if (isAwaited && (reissuer.isFinished() || isDeleted(now))) {
+    /// Adds the input for a turn, when the work has ended or its obstacle has changed.
+    public void addNews(Instant now, List<Input> inputs) {
+        if (!isAwaited) {
+            return;
+        }
+        var obstacle = reissuer.obstacle();
+        if (reissuer.isFinished() || isDeleted(now)) {
             isAwaited = false;
             inputs.add(new Input.AllReissued());
+        } else if (!obstacle.equals(told)) {
+            told = obstacle;
+            inputs.add(new Input.ReissueWaits(obstacle));
         }
     }
 

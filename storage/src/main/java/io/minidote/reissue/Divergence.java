@@ -6,7 +6,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.storage.Disk;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -25,12 +24,7 @@ record Divergence(ReplicaId of, long common, ReplicaId copy) {
 
     /// Writes it to a file beside the archived data.
     static void write(Disk disk, long common) throws IOException {
-        try (var file = disk.create(FILE, 0)) {
-            file.write(
-                    0, ByteBuffer.wrap(Long.toString(common).getBytes(StandardCharsets.US_ASCII)));
-            file.sync();
-        }
-        disk.sync();
+        disk.replace(FILE, StandardCharsets.US_ASCII.encode(Long.toString(common)));
     }
 
     /// @param next the replica that continued after `of`
@@ -38,7 +32,9 @@ record Divergence(ReplicaId of, long common, ReplicaId copy) {
         if (!disk.list().contains(FILE)) {
             return Optional.empty();
         }
-        var common = Long.parseLong(new String(disk.read(FILE).array(), StandardCharsets.US_ASCII));
+        // A crash of release 0.8 may have left the file empty. The runs then prove the common past.
+        var text = new String(disk.read(FILE).array(), StandardCharsets.US_ASCII);
+        var common = text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
         return Optional.of(
                 new Divergence(of, common, new ReplicaId(of.name(), ~next.incarnation())));
     }

@@ -38,11 +38,13 @@ import org.jspecify.annotations.Nullable;
 /// updates that had reached its previous side in time may be missing on the side it has joined now.
 ///
 /// Its driver carries out one [Step] after the other, on one thread. Any thread may call [#begin],
-/// [#isFinished] and [#progress].
+/// [#isFinished], [#obstacle] and [#progress].
 public final class Return implements ArchivedWrites.Reissuer, Closeable {
 
     /// The file beside an archive that lists the updates that were not reissued.
     public static final String NOTES = SkippedChangesFile.FILE;
+
+    private static final String NO_ROOM = "room on the disk";
 
     /// The driver's next task.
     public sealed interface Step {
@@ -69,8 +71,10 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
             }
         }
 
-        /// Pauses.
-        record Wait(Obstacle obstacle) implements Step {}
+        /// Pauses because of the [obstacle][Return#obstacle].
+        ///
+        /// @param isLong whether an operator may have to act
+        record Wait(boolean isLong) implements Step {}
 
         /// Nothing: each update of one archive is reissued or listed.
         record Finished(ReissueProgress progress) implements Step {}
@@ -79,18 +83,8 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
         record Idle() implements Step {}
     }
 
-    public enum Obstacle {
-        /// The successor is no member yet, or an earlier replica still is one.
-        MEMBERSHIP,
-        /// The replica is loading or busy, or its log is full.
-        REPLICA,
-        MEMORY,
-        /// The notes have no room.
-        DISK
-    }
-
-    /// Learns the entries of the notes. They are on disk when [#next] returns, and an entry may be
-    /// told again.
+    /// Learns the entries of the notes. They are on disk when [#next] returns, unless the disk is
+    /// full. An entry may be told again.
     public interface Listener {
 
         Listener NONE = new Listener() {};
@@ -147,6 +141,9 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
     /// follows an unfinished one. So the mark of the newest archive stands for all.
     private volatile List<ReissueProgress> progress = List.of();
 
+    /// Present from a step that had to wait until the next progress.
+    private volatile Optional<String> obstacle = Optional.empty();
+
     /// The attempt at the first unfinished archive. It has no state that its files and the
     /// cluster's data lack, so it may be dropped at any time.
     private @Nullable Attempt attempt;
@@ -180,6 +177,22 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
     @Override
     public boolean isFinished() {
         return unfinished().isEmpty();
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    /// The step instead of a request for which the process has no memory.
+    public Step.Wait lackOfMemory(boolean isLong) {
+        return waitFor(
+                "memory; remove data at another node, or raise memory.max or memory.total", isLong);
+    }
+
+    private Step.Wait waitFor(String missing, boolean isLong) {
+        obstacle = Optional.of(missing);
+        return new Step.Wait(isLong);
     }
 
     /// The progress with each archive.
@@ -236,11 +249,21 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
     }
 
     private Step failed(IOException failure) throws IOException {
-        close();
         if (failure instanceof DiskFull) {
-            return new Step.Wait(Obstacle.DISK);
+            close();
+            return waitFor(NO_ROOM, true);
         }
+        abandon(failure);
         throw failure;
+    }
+
+    /// Drops the present attempt, and names its failure as the obstacle.
+    public void abandon(Exception failure) throws IOException {
+        obstacle =
+                Optional.of(
+                        "a readable archive (%s); repair it, or give them up by moving aside/ out of the data directory"
+                                .formatted(failure.getMessage()));
+        close();
     }
 
     private Step advance(View view, OperationLog log) throws IOException {
@@ -279,19 +302,24 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
                 return refused(present.origin, answer);
             }
             present.origin.take(result);
+            obstacle = Optional.empty();
         }
         for (; !present.origins.isEmpty(); present.origins.remove()) {
             if (present.origin == null) {
                 var origin = present.origins.getFirst();
                 var membership = view.membership();
                 if (!membership.remains(present.by)) {
-                    return new Step.Wait(Obstacle.MEMBERSHIP);
+                    return waitFor("the end of the join", false);
                 }
                 if (!membership.retired().containsKey(origin)) {
-                    return membership.isForgotten(origin)
-                            ? new Step.Wait(Obstacle.MEMBERSHIP)
-                            : new Step.Forget(origin);
+                    var wait =
+                            waitFor(
+                                    "the removal of %s; start or forget the absent members"
+                                            .formatted(origin),
+                                    false);
+                    return membership.isForgotten(origin) ? wait : new Step.Forget(origin);
                 }
+                obstacle = Optional.empty();
                 var dots = lineage.reissuedDots(view, log);
                 present.origin =
                         new OriginReissue(origin, present.log, lineage, present.notes, dots, view);
@@ -305,7 +333,11 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
             present.origin.close();
             present.origin = null;
         }
+        if (log.synced() < log.persisted()) {
+            log.sync(); // with a weak log.sync, the mark could outlast the reissues
+        }
         present.notes.finish();
+        obstacle = Optional.empty();
         show(present.by, present.notes.progress());
         close();
         return new Step.Finished(present.notes.progress());
@@ -317,8 +349,12 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
         if (answer instanceof Response.Stopped || origin.changesLeft() != changesLeft) {
             close();
         }
-        return new Step.Wait(
-                answer instanceof Response.OutOfMemory ? Obstacle.MEMORY : Obstacle.REPLICA);
+        return switch (answer) {
+            case Response.OutOfMemory _ -> lackOfMemory(true);
+            case Response.NoRoom _ -> waitFor(NO_ROOM, false);
+            case Response.Loading(var why) -> waitFor("the node (" + why + ")", false);
+            default -> waitFor("the node, which is busy", false);
+        };
     }
 
     /// Drops the present attempt, and closes its files. The next step begins another one.

@@ -1,5 +1,6 @@
 package io.minidote.storage;
 
+import java.io.IOException;
 import io.minidote.clock.ReplicaId;
 import java.util.List;
 import java.util.Optional;
@@ -26,4 +27,7 @@ public interface Archives {
 
     /// Where it is noted what became of a replica that was [#setAside].
     Disk notesOn(ReplicaId earlier);
+
+    /// Makes the folder of the [notes][#notesOn] on the present replica, before that is set aside.
+    Disk prepareNotes() throws IOException;
 }

@@ -198,6 +198,11 @@ public final class DataDirectory implements NodeStorage {
         return FileDisk.in(folder.resolve(Succession.place(earlier)));
     }
 
+    @Override
+    public Disk prepareNotes() throws IOException {
+        return succession.makePlace();
+    }
+
     public State state() {
         return state;
     }

@@ -84,14 +84,19 @@ public final class Succession {
     /// data has to be moved.
     public void setAside(long incarnation, String machine, String inode) throws IOException {
         var old = identity;
-        var place = place(old.replica());
-        folders.make(place);
-        write(folders.in(place), old);
+        write(makePlace(), old);
         folders.in(ASIDE).sync();
         folders.in(HERE).sync();
         write(old.renewed(incarnation, machine, inode).settingAside(true));
         moveAside();
         makeFolders();
+    }
+
+    /// Makes the folder for the archive of the present replica.
+    Disk makePlace() throws IOException {
+        var place = place(identity.replica());
+        folders.make(place);
+        return folders.in(place);
     }
 
     private void moveAside() throws IOException {

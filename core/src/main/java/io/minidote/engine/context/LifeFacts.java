@@ -70,7 +70,10 @@ final class LifeFacts implements LifeContext {
                     .formatted(life.isComplete() ? "catching up" : life.step(), fetched.get());
         }
         if (permits.has(Obstacle.REISSUING) && permits.allow(Work.SERVE)) {
-            return "repeating the writes of an earlier replica";
+            // Without that permit, the obstacle quotes this text.
+            var obstacle = context.ownWrites.obstacle().filter(_ -> permits.allow(Work.MAINTAIN));
+            return "repeating the writes of an earlier replica"
+                    + obstacle.map(", which wait for "::concat).orElse("");
         }
         if (life.phase() != Phase.JOINING) {
             return life.step();

@@ -19,6 +19,9 @@ public final class OwnWrites {
     /// The archived writes that are not reissued yet; empty if no clock can name them.
     private Optional<VectorClock> archived = Optional.of(VectorClock.EMPTY);
 
+    /// The words for what their reissue waits for.
+    private Optional<String> obstacle = Optional.empty();
+
     /// @param saved the clock of the snapshot; each own event in it may be a write
     OwnWrites(ReplicaId self, VectorClock saved) {
         this.self = self;
@@ -40,6 +43,14 @@ public final class OwnWrites {
 
     public void archived(Optional<VectorClock> writes) {
         archived = writes;
+    }
+
+    Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    public void obstacle(Optional<String> why) {
+        obstacle = why;
     }
 
     /// All writes of the node; empty if no clock can name them.

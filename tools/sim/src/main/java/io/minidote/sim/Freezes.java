@@ -24,6 +24,8 @@ final class Freezes {
     /// Ends the latest freeze, unless it is over.
     private Runnable end = () -> {};
 
+    private long frozenUntil;
+
     Freezes(Run run, Nodes nodes, Network network) {
         this.run = run;
         this.nodes = nodes;
@@ -31,6 +33,7 @@ final class Freezes {
         chance = Feature.FREEZES.chance(run.setup.seed());
         if (run.has(Feature.FREEZES)) {
             run.agenda.in(chance.between(300_000, 1_200_000), this::strike);
+            run.whileReissuing = this::strikeSuccessor;
         }
     }
 
@@ -45,13 +48,25 @@ final class Freezes {
         var length = chance.between(STALL_MICROS, chance.pick(List.of(500_000L, 2_500_000L)));
         run.agenda.in(length + chance.between(100_000, 800_000), this::strike);
         var node = nodes.pick(chance);
-        if (node.isUp()) {
+        if (mayFreeze(node)) {
             freeze(node, length);
         }
     }
 
+    private void strikeSuccessor(SimulatedNode node) {
+        if (!run.isCalm && mayFreeze(node) && chance.percent(30)) {
+            freeze(node, chance.between(STALL_MICROS, 1_200_000));
+        }
+    }
+
+    /// One node is frozen at a time.
+    private boolean mayFreeze(SimulatedNode node) {
+        return node.isUp() && run.agenda.micros() > frozenUntil;
+    }
+
     private void freeze(SimulatedNode node, long length) {
         var began = run.agenda.micros();
+        frozenUntil = began + length;
         run.tally.add(Count.PROCESS_FROZEN);
         run.trace.step(node.name(), "freezes", length + " µs", length);
         network.disturb(length);

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.minidote.sim.random.Chance;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -53,7 +54,12 @@ final class NodeArchives implements Archives, Return.Listener {
     private final Set<Dot> told = new HashSet<>(); // never iterated
 
     private Work work;
-    private boolean isAsking;
+
+    /// Whether a step or its request is under way.
+    private boolean isBusy;
+
+    /// The time that a step takes. A long one stands for a large archive.
+    private long pauseMicros;
 
     NodeArchives(SimulatedNode node) {
         this.node = node;
@@ -80,9 +86,11 @@ final class NodeArchives implements Archives, Return.Listener {
     void setAside(SimulatedDisk disk, Action.StartOver ending) throws IOException {
         disk.restart();
         var notes = new SimulatedDisk(node.self().incarnation());
+        pauseMicros = new Chance(node.self().incarnation()).pick(List.of(1L, 5_000L, 30_000L));
         archives.put(node.self(), new Archive(disk, notes));
         earlier.add(node.self());
-        work.writes().add(notes, ending);
+        work.writes().prepare(ending);
+        work.writes().begin();
     }
 
     void crash(boolean power) {
@@ -118,23 +126,38 @@ final class NodeArchives implements Archives, Return.Listener {
 
     // ---- the reissue ---------------------------------------------------------------------------
 
-    /// Continues after a pause.
+    /// Continues after a pause. Meanwhile a client keeps trying to read at the node.
     void tick() {
-        if (!isAsking && !isFinished()) {
-            node.log().ifPresent(this::step);
+        if (!isFinished() && node.published().membership().remains(node.self())) {
+            ask(
+                    Event.Kind.READ,
+                    id -> new Input.Await(id, VectorClock.EMPTY, node.clock().now()),
+                    _ -> {});
+        }
+        advance();
+    }
+
+    private void advance() {
+        if (!isBusy && !isFinished()) {
+            isBusy = true;
+            node.later(
+                    pauseMicros,
+                    () -> {
+                        isBusy = false;
+                        node.log().ifPresent(this::step);
+                    });
         }
         if (node.isUp()) {
             var inputs = new ArrayList<Input>();
-            work.writes().addIfEnded(node.clock().now(), inputs);
+            work.writes().addNews(node.clock().now(), inputs);
             inputs.forEach(node::take);
         }
     }
 
     private void step(OperationLog log) {
-        var machine = work.machine();
         Step step;
         try {
-            step = machine.next(node.published(), log);
+            step = work.machine().next(node.published(), log);
         } catch (CorruptFile corrupt) {
             throw new PromiseBroken(
                     "P10 identity",
@@ -147,24 +170,32 @@ final class NodeArchives implements Archives, Return.Listener {
         unsynced.forEach(Runnable::run);
         unsynced.clear();
         switch (step) {
-            case Step.Reissue batch ->
-                    ask(
-                            Event.Kind.AGAIN,
-                            batch::request,
-                            response -> {
-                                machine.answered(response);
-                                node.later(1, this::tick);
-                            });
-            case Step.Forget forget -> ask(Event.Kind.FORGET, forget::request, _ -> {});
+            case Step.Reissue batch -> {
+                isBusy = true;
+                ask(Event.Kind.AGAIN, batch::request, this::answered);
+            }
+            case Step.Forget forget -> {
+                isBusy = true;
+                ask(Event.Kind.FORGET, forget::request, _ -> isBusy = false);
+            }
             case Step.Finished(var progress) ->
                     node.run().tally.add(Count.DONE_AGAIN, progress.reissued());
             case Step.Wait _, Step.Idle _ -> {}
         }
     }
 
+    private void answered(Response response) {
+        var run = node.run();
+        isBusy = false;
+        work.machine().answered(response);
+        node.later(1, this::advance);
+        if (response instanceof Response.Updated) {
+            run.agenda.in(0, () -> run.whileReissuing.accept(node));
+        }
+    }
+
     private void ask(
             Event.Kind kind, Function<CallId, Input.Request> request, Consumer<Response> then) {
-        isAsking = true;
         node.ask(
                 Operator.NAME,
                 kind,
@@ -176,7 +207,6 @@ final class NodeArchives implements Archives, Return.Listener {
                 new Asker() {
                     @Override
                     public void answered(Response response) {
-                        isAsking = false;
                         then.accept(response);
                     }
 
@@ -234,6 +264,11 @@ final class NodeArchives implements Archives, Return.Listener {
     @Override
     public Optional<Disk> snapshotsAside(ReplicaId of) {
         return logAside(of);
+    }
+
+    @Override
+    public Disk prepareNotes() {
+        return notesOn(node.self());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import java.util.function.Consumer;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.EdgeLayout;
@@ -23,6 +24,9 @@ final class Run {
 
     /// Whether the faults have stopped.
     boolean isCalm;
+
+    /// Gets a node whenever it has reissued a batch. Few faults at random times would meet that.
+    Consumer<SimulatedNode> whileReissuing = _ -> {};
 
     Run(List<Checker> checkers, Setup setup) {
         this.checkers = checkers;

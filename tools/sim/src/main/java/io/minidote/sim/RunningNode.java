@@ -601,7 +601,6 @@ final class RunningNode {
             case Action.Returning(var obstacle, var awaitsRemoval) -> {
                 isForgotten = awaitsRemoval;
                 trace("returns", obstacle, 0);
-                run.tell(new Event.ReadinessChanged(self, obstacle.isEmpty()));
             }
             case Action.OfFailover order -> {
                 trace("decides", order, 0);

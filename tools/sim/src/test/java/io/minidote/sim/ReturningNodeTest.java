@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// c writes while it is cut off, is forgotten, and returns while b is away. It crashes at times
-/// that the seed chooses.
+/// that the seed chooses, and is frozen while it repeats its writes.
 @Tag("slow")
 class ReturningNodeTest {
 
-    private static final String PROMISE = "ready nodes show their writes";
+    private static final String PROMISE = "nodes show their writes";
     private static final int SEEDS = 2;
 
     private static final long SECOND = 1_000_000;
@@ -38,6 +38,9 @@ class ReturningNodeTest {
     private static final long OTHER_BACK = 8 * SECOND;
     private static final long END = 13 * SECOND;
 
+    /// Seven greetings.
+    private static final long FREEZE = 7 * SECOND / 10;
+
     /// Members of earlier releases tell a forgotten replica nothing about its removal.
     private static final Predicate<Action> ANSWER =
             action ->
@@ -45,7 +48,7 @@ class ReturningNodeTest {
                             && send.envelope().message() instanceof PeerMessage.Removal;
 
     @Test
-    void theNodeIsReadyOnlyWithItsWrites() {
+    void theNodeServesOnlyWithItsWrites() {
         for (var seed = 0; seed < SEEDS; seed++) {
             run(seed, without(_ -> false));
             run(seed, without(ANSWER));
@@ -53,28 +56,29 @@ class ReturningNodeTest {
     }
 
     @Test
-    void aSuccessorThatIsReadyWhileItWaitsIsNoticed() {
-        assertNoticed(without(ANSWER.or(Action.Returning.class::isInstance)));
+    void aSuccessorThatIgnoresItsArchiveIsNoticed() {
+        assertNoticed(givingUpAt(Input.Reissuing.class));
     }
 
     @Test
-    void aSuccessorThatIgnoresItsArchiveIsNoticed() {
-        assertNoticed(
-                BrokenReplicas.breaking(real ->
-                        new BrokenReplicas.Broken(real) {
-                            @Override
-                            Input input(Input input) {
-                                return input instanceof Input.Reissuing
-                                        ? new Input.AllReissued()
-                                        : input;
-                            }
-                        }));
+    void aSuccessorThatGivesUpAfterAFreezeIsNoticed() {
+        assertNoticed(givingUpAt(Input.Stalled.class));
+    }
+
+    private static Subject.Maker givingUpAt(Class<? extends Input> kind) {
+        return BrokenReplicas.breaking(real ->
+                new BrokenReplicas.Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return kind.isInstance(input) ? new Input.AllReissued() : input;
+                    }
+                });
     }
 
     private static void assertNoticed(Subject.Maker broken) {
         assertThatThrownBy(() -> run(0, broken))
                 .isInstanceOf(PromiseBroken.class)
-                .hasMessageContaining("is ready, and neither shows nor lists");
+                .hasMessageContaining("serves, and neither shows nor lists");
     }
 
     private static Subject.Maker without(Predicate<Action> dropped) {
@@ -119,7 +123,7 @@ class ReturningNodeTest {
                     network.heal("c", "a");
                 });
         run.agenda.in(OTHER_BACK, b::start);
-        for (var at = CUT; at < OTHER_BACK; at += SECOND / 2) {
+        for (var at = CUT; at < OTHER_BACK; at += SECOND / 20) {
             var mark = new Mark(Bytes.of("mark " + at), List.of(Mark.ALL));
             run.agenda.in(at + 1, () -> write(c, mark));
         }
@@ -131,6 +135,17 @@ class ReturningNodeTest {
             run.agenda.in(at, () -> c.crash(chance.percent(50)));
             run.agenda.in(at + SECOND / 20, c::start);
         }
+        run.whileReissuing =
+                node -> {
+                    run.whileReissuing = _ -> {};
+                    node.process.freeze();
+                    run.agenda.in(
+                            FREEZE,
+                            () -> {
+                                node.process.addUrgent(new Input.Stalled(true));
+                                node.process.thaw();
+                            });
+                };
         while (run.agenda.micros() < END) {
             run.agenda.next();
         }

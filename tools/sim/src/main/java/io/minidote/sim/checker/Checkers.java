@@ -53,7 +53,7 @@ public final class Checkers {
                 new DeletionsWin(),
                 new NoItemIsLost(),
                 new NoUpdateVanishes(),
-                new ReadyNodesShowTheirWrites(),
+                new NodesShowTheirWrites(),
                 new WholeOrListed(),
                 new EachLossListedOnce());
     }

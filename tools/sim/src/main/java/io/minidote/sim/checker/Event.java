@@ -78,9 +78,6 @@ public sealed interface Event {
     /// @param of the forgotten replica, whose events from `from` to `to` it is
     record PutAside(ReplicaId at, ReplicaId of, long from, long to) implements Event {}
 
-    /// A replica has become unready because its node returns, or ready again.
-    record ReadinessChanged(ReplicaId at, boolean isReady) implements Event {}
-
     /// A change of a forgotten replica has met a conflict, which is noted for an operator.
     record Noted(Dot change) implements Event {}
 
