@@ -56,7 +56,7 @@ public final class QueryOptions {
             }
             case "PARAMS" -> readParameters(in.list(option));
             case "DIALECT" -> dialect = Integer.parseInt(supported(option, in, "1", "2"));
-            case "SCORER" -> supported(option, in, "BM25STD", "BM25", "TFIDF");
+            case "SCORER" -> supported(option, in, "BM25STD", "BM25");
             case "FORMAT" -> supported(option, in, "STRING");
             case "WITHCOUNT", "WITHOUTCOUNT" -> {}
             case "HIGHLIGHT", "SUMMARIZE", "PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE", "EXPANDER" ->

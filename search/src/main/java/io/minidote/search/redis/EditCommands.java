@@ -1,5 +1,6 @@
 package io.minidote.search.redis;
 
+import io.minidote.search.schema.Definition;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
@@ -206,7 +207,9 @@ record EditCommands(Node node, CommandGroup group) {
 
     private static IndexEdit alter(Request request) {
         var in = new Arguments(request.from(2));
-        in.take("SKIPINITIALSCAN");
+        if (in.take("SKIPINITIALSCAN")) {
+            throw Definition.refusalOfSkipping();
+        }
         if (!in.take("SCHEMA")) {
             throw SearchException.invalid("ALTER must be followed by SCHEMA");
         }

@@ -27,6 +27,7 @@ public final class Definition {
     private final long hash;
     private boolean isJson;
     private boolean skipsInitialScan;
+    private boolean isTemporary;
     private List<Bytes> prefixes = List.of();
     private Language language = Language.ENGLISH;
     private double score = 1;
@@ -77,6 +78,25 @@ public final class Definition {
         return new Definition(words);
     }
 
+    /// The same for a new index. A stored one may have options that an earlier release ignored.
+    public static Definition parseNew(List<Bytes> words) {
+        var definition = parse(words);
+        if (definition.skipsInitialScan) {
+            throw refusalOfSkipping();
+        }
+        if (definition.isTemporary) {
+            throw SearchException.invalid(
+                    "TEMPORARY is not supported, because an index never expires; leave it out, and end the index by FT.DROPINDEX");
+        }
+        return definition;
+    }
+
+    /// The error for SKIPINITIALSCAN.
+    public static SearchException refusalOfSkipping() {
+        return SearchException.invalid(
+                "SKIPINITIALSCAN is not supported, because an index always has the existing keys too; leave it out, or give the new keys a prefix of their own");
+    }
+
     /// Empty if the register has no definition that this release can read.
     public static Optional<Definition> in(LastWriterWinsRegister register) {
         try {
@@ -112,7 +132,10 @@ public final class Definition {
                                     .collect(Collectors.toUnmodifiableSet());
             case "MAXTEXTFIELDS", "NOOFFSETS", "NOHL", "NOFREQS", "NOFIELDS" -> options.add(option);
             case "SKIPINITIALSCAN" -> skipsInitialScan = true;
-            case "TEMPORARY" -> in.number(option);
+            case "TEMPORARY" -> {
+                in.number(option);
+                isTemporary = true;
+            }
             case "INDEXALL" -> in.word(option);
             case "FILTER", "PAYLOAD_FIELD" ->
                     throw SearchException.unsupported(option + " in FT.CREATE");

@@ -111,7 +111,7 @@ public record IndexEdit(Kind kind, Bytes bucket, Bytes name, List<Bytes> words) 
             throw SearchException.invalid(
                     "The bucket %s is reserved, and can't have an index", bucket);
         }
-        requireRights(Definition.parse(words), author);
+        requireRights(Definition.parseNew(words), author);
         if (find(stored, name).isPresent()) {
             throw new SearchException(SearchException.Reason.EXISTS, "Index already exists");
         }
@@ -192,7 +192,7 @@ public record IndexEdit(Kind kind, Bytes bucket, Bytes name, List<Bytes> words) 
     /// Checks the rights as [#apply] does, without a change.
     void requireRights(Registers stored, Author author) {
         if (kind == Kind.CREATE) {
-            requireRights(Definition.parse(words), author);
+            requireRights(Definition.parseNew(words), author);
             return;
         }
         Stream.concat(Stream.of(name), kind == Kind.ALTER ? Stream.empty() : words.stream())
