@@ -69,6 +69,12 @@ public final class SessionToken {
                 return decoded;
             }
             own = own.join(move.own(clock));
+            // A new shard with the name of an old one has only a part of its keys.
+            if (move.hadShard(name)
+                    && ClockText.parse(part.substring(name.length() + 1))
+                            instanceof Decoded.Value<VectorClock>(var named)) {
+                own = own.join(move.cutOff(named).map(VectorClock::upTo).orElse(VectorClock.EMPTY));
+            }
         }
         return new Decoded.Value<>(own);
     }

@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import io.minidote.clock.Dot;
+import java.util.Optional;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
@@ -169,17 +171,22 @@ final class ClientRequests {
                     new Response.Refused(
                             "the clock names %s:%d, but this replica has given out only %d"
                                     .formatted(context.self, own, issued)));
-        } else if (context.membership().cutOff(request.atLeast()).isPresent()) {
+        } else if (cutOff(request.atLeast()).isPresent()) {
             context.reply(
                     request.id(),
                     new Response.Refused(
                             "the clock names %s, which was forgotten and is in no member"
-                                    .formatted(
-                                            context.membership().cutOff(request.atLeast()).get())));
+                                    .formatted(cutOff(request.atLeast()).get())));
         } else {
             return true;
         }
         return false;
+    }
+
+    /// An event that only a forgotten replica had, of this cluster or of one that has moved here.
+    private Optional<Dot> cutOff(VectorClock clock) {
+        var own = context.membership().cutOff(clock);
+        return own.isPresent() ? own : context.state.move().cutOff(clock);
     }
 
     /// Whether `clock` covers what the request asks for; if not, it waits.

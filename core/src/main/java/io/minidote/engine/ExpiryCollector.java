@@ -245,8 +245,12 @@ final class ExpiryCollector implements ExpiredKeys {
 
     /// The content that has expired by `millis`, and that no member can keep alive.
     private List<Expired> find(long millis, int most) {
-        // Others may have told later times by a wrong clock.
-        var now = ExpiryHold.limit(context.state.get(ExpiryHold.KEY), millis);
+        // Others may have told later times by a wrong clock. Until the switch of a move, the old
+        // database decides what has expired.
+        var now =
+                context.state.isFilling()
+                        ? 0
+                        : ExpiryHold.limit(context.state.get(ExpiryHold.KEY), millis);
         var expired =
                 expired(
                         Math.min(

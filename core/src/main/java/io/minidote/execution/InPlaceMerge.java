@@ -314,7 +314,7 @@ public final class InPlaceMerge {
     private SavedState saved(Objects objects, RememberedReplies theirAnswers) {
         var header = plan.header();
         var view = header.view();
-        var answers = view.answers().merge(theirAnswers).atMost(plan.settings().dedup().count());
+        var answers = view.answers().merge(theirAnswers).atMost(plan.settings().dedup().kept());
         checkWeight(objects.weight() + answers.weight());
         var level = plan.settings().release().writes(Upgrade.of(view.membership(), objects::get));
         return new SavedState(

@@ -17,6 +17,7 @@ public final class RequestConditions implements Writing.Conditions {
     boolean holdsExpiry = true;
     boolean forbidsEviction;
     boolean allowsMargin;
+    boolean isImport;
     private boolean isLoad;
 
     RequestConditions(TransactionBuilder request) {
@@ -46,6 +47,11 @@ public final class RequestConditions implements Writing.Conditions {
     public void markAsLoad() {
         allowMargin();
         isLoad = true;
+    }
+
+    @Override
+    public void markAsImport() {
+        isImport = true;
     }
 
     @Override

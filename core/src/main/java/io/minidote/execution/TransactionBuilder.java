@@ -248,6 +248,10 @@ public final class TransactionBuilder implements Writing {
         return rules.time.millis();
     }
 
+    public boolean isImport() {
+        return conditions != null && conditions.isImport;
+    }
+
     public boolean mayEvict() {
         return conditions == null || !conditions.forbidsEviction;
     }

@@ -1,5 +1,7 @@
 package io.minidote.execution;
 
+import io.minidote.state.ExpiryHold;
+import io.minidote.replica.Response;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -80,6 +82,9 @@ public final class WorkingState implements BaseState {
 
     /// Computed when it is needed; emptied when members or their announcements change.
     private Optional<Announced> announced = Optional.empty();
+
+    /// The end of the [ExpiryHold] of an import, or 0. Negative until it is needed.
+    private long importsUntil = -1;
 
     private record Announced(
             Upgrade upgrade, int level, StrongKeys strong, Move move, Folds folds) {}
@@ -209,6 +214,14 @@ public final class WorkingState implements BaseState {
         return announced().move();
     }
 
+    /// Whether an import applies the commands of its source at this time.
+    public boolean isImporting(HybridTime now) {
+        if (importsUntil < 0) {
+            importsUntil = ExpiryHold.in(get(ExpiryHold.KEY)).map(ExpiryHold::until).orElse(0L);
+        }
+        return importsUntil > 0 && now.millis() < importsUntil;
+    }
+
     public Folds folds() {
         return announced().folds();
     }
@@ -274,6 +287,8 @@ public final class WorkingState implements BaseState {
         }
         if (location.bucket().equals(Upgrade.BUCKET) && after.has(GrowOnlySet.TYPE)) {
             announced = Optional.empty();
+        } else if (location.bucket().equals(ExpiryHold.KEY.bucket())) {
+            importsUntil = -1;
         }
     }
 
@@ -394,7 +409,7 @@ public final class WorkingState implements BaseState {
                 .ifPresent(once ->
                         answers =
                                 with(once, tagged.first(), tagged.time())
-                                        .atMost(window.count(), ahead));
+                                        .atMost(window.kept(), ahead));
     }
 
     private RememberedReplies with(RequestRecord once, Dot first, HybridTime time) {
@@ -569,7 +584,7 @@ public final class WorkingState implements BaseState {
 
     /// See [StateMerge#finish].
     OptionalLong continueWith(WorkingState result, View theirs, MemoryLimit memory) {
-        var together = answers.merge(theirs.answers()).atMost(window.count(), ahead);
+        var together = answers.merge(theirs.answers()).atMost(window.kept(), ahead);
         var weight = result.objects.weight() + together.weight();
         if (weight > weight() && !memory.fits(weight)) {
             return OptionalLong.of(weight);
@@ -579,6 +594,7 @@ public final class WorkingState implements BaseState {
         expiryIndex = result.expiryIndex;
         answers = together;
         merges++;
+        importsUntil = -1;
         membership = membership.merge(theirs.membership());
         announced = Optional.empty();
         return OptionalLong.empty();
@@ -647,6 +663,36 @@ public final class WorkingState implements BaseState {
             }
             put(key, after);
         }
+    }
+
+    /// The refusal of a new request id, if there is no room to remember it for the whole window.
+    /// Ids from a clock that is ahead don't count, because they stay far longer.
+    ///
+    /// @param memory the limit of the data, of which the ids may take a quarter
+    public Optional<Response.Busy> refusalOfId(HybridTime now, long memory) {
+        if (answers.size() < window.count() && answers.weight() < memory / 4) {
+            return Optional.empty();
+        }
+        var count =
+                Math.max(
+                        0,
+                        answers.countBefore(ahead)
+                                - answers.countBefore(now.instant().minus(window.time())));
+        var why =
+                "the %d request ids of the last %d s %s, so a new one could not be remembered: repeat the request later, shorten dedup.window.time, or raise the limit";
+        var seconds = window.time().toSeconds();
+        if (count >= window.count()) {
+            return Optional.of(
+                    new Response.Busy(
+                            "dedup.window.count",
+                            why.formatted(count, seconds, "are the maximum")));
+        }
+        return count > 0 && answers.weight() / answers.size() * count >= memory / 4
+                ? Optional.of(
+                        new Response.Busy(
+                                "memory.max",
+                                why.formatted(count, seconds, "take a quarter of the memory")))
+                : Optional.empty();
     }
 
     /// Drops the replies to requests from before the window.

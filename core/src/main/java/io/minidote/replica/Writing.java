@@ -97,6 +97,10 @@ public interface Writing {
         /// margin][#allowMargin].
         default void markAsLoad() {}
 
+        /// Marks the request as a batch of an import, which may change keys while an
+        /// [io.minidote.state.ExpiryHold] keeps clients from it.
+        default void markAsImport() {}
+
         /// Asks that the request is dropped, and runs again when another thread has run `relief`.
         ///
         /// @return false if that is impossible or has happened already: this run counts

@@ -12,6 +12,9 @@ import java.util.Optional;
 /// no replica removes content that expires after `moment`, and the transactions of the import still
 /// see it. Other clients don't.
 ///
+/// During the hold only the import changes keys: another write would alter the results of the
+/// source's commands, and the switch would revert it.
+///
 /// @param moment a time before all commands that are yet to come, in milliseconds since 1970
 /// @param until the end of the hold, so that an abandoned import does not keep memory for ever
 public record ExpiryHold(long moment, long until) {
@@ -25,6 +28,10 @@ public record ExpiryHold(long moment, long until) {
                             Bytes.of("minidote:import"),
                             Bytes.of("hold"),
                             LastWriterWinsRegister.TYPE);
+
+    public static final String READ_ONLY =
+            "an import applies the writes of another server, so clients can write only after"
+                    + " minidote import --switch; minidote import --abandon ends an interrupted import";
 
     private static final int BYTES = 2 * Long.BYTES;
 

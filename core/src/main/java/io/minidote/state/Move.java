@@ -42,7 +42,8 @@ public final class Move {
                     + " import --switch, or end it with --abandon";
 
     public static final String FILLING =
-            "minidote import moves a database here, which serves after the switch";
+            "minidote import moves a database here, which serves after the switch; if this node's"
+                    + " disk is from before the switch, repeat minidote import --switch";
 
     public static final String READ_ONLY =
             "this node refuses writes, as after minidote export --switch; MINIDOTE.WRITES ON ends that";
@@ -60,6 +61,9 @@ public final class Move {
     /// The names of the shards and replicas of all databases that have moved here.
     private final Set<String> former = new TreeSet<>();
 
+    /// The last event that has arrived of each replica that those databases had forgotten.
+    private final Map<ReplicaId, Long> cuts = new TreeMap<>();
+
     private Move(List<MoveFact> all) {
         var sorted = all.stream().sorted(MoveFact.ORDER).toList();
         sorted.stream().filter(MoveFact::isOfNode).forEach(fact -> ofNodes.put(fact.id(), fact));
@@ -70,6 +74,21 @@ public final class Move {
         facts.stream()
                 .filter(fact -> fact.phase() == Phase.ARRIVED)
                 .forEach(fact -> former.addAll(fact.words()));
+        former.forEach(this::readCut);
+    }
+
+    /// The word of [Phase#ARRIVED] for a forgotten replica whose later events have not moved.
+    public static String cut(ReplicaId replica, long counter) {
+        return replica + "=" + counter;
+    }
+
+    private void readCut(String word) {
+        var equals = word.lastIndexOf('=');
+        var counter = Bytes.of(word.substring(equals + 1)).integer();
+        if (equals > 0 && counter.isPresent()) {
+            ReplicaId.parse(word.substring(0, equals))
+                    .ifPresent(replica -> cuts.merge(replica, counter.getAsLong(), Math::max));
+        }
     }
 
     public static Move of(GrowOnlySet set) {
@@ -226,7 +245,8 @@ public final class Move {
 
     // --- the new database
 
-    /// The names of the shards and replicas of all databases that have moved here.
+    /// The names of the shards and replicas of all databases that have moved here, and their
+    /// [cuts][#cut].
     public List<String> former() {
         return List.copyOf(former);
     }
@@ -240,16 +260,31 @@ public final class Move {
         return former.contains(name);
     }
 
-    /// A clock of this database for one that may name replicas of a former one. All their events
-    /// have arrived. The beginning of the move takes their place, so that a watch from there misses
-    /// no change.
+    /// An event in `clock` that a former database had lost with a forgotten replica.
+    public Optional<Dot> cutOff(VectorClock clock) {
+        if (cuts.isEmpty()) {
+            return Optional.empty();
+        }
+        return cuts.keySet().stream()
+                .filter(replica -> isCutOff(replica, clock))
+                .findFirst()
+                .map(replica -> new Dot(replica, clock.get(replica)));
+    }
+
+    private boolean isCutOff(ReplicaId replica, VectorClock clock) {
+        return clock.get(replica) > cuts.getOrDefault(replica, Long.MAX_VALUE);
+    }
+
+    /// A clock of this database for one that may name replicas of a former one. The beginning of
+    /// the move takes the place of their events, so that a watch from there misses no change. An
+    /// event that is [cut off][#cutOff] stays, and has the clock refused.
     public VectorClock own(VectorClock clock) {
         if (former.isEmpty()) {
             return clock;
         }
         var own = clock;
         for (var replica : clock.replicas()) {
-            if (former.contains(replica.toString())) {
+            if (former.contains(replica.toString()) && !isCutOff(replica, clock)) {
                 own = own.cutTo(replica, 0).join(VectorClock.upTo(began()));
             }
         }

@@ -14,7 +14,7 @@ import java.util.List;
 /// @param id names the pair of databases
 /// @param by the event that has added it
 /// @param words for [Phase#HELD] and [Phase#MOVED] the new shards; for [Phase#ARRIVED] the names of
-///   the old shards and replicas
+///   the old shards and replicas, and the [cuts][Move#cut] of the forgotten ones
 public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String> words) {
 
     /// The last fact counts.

@@ -164,6 +164,21 @@ public record RememberedReplies(
         return left;
     }
 
+    /// The number of answers from before a time.
+    public int countBefore(Instant when) {
+        var from = 0;
+        var to = size();
+        while (from < to) {
+            var middle = (from + to) >>> 1;
+            if (byTime.at(middle).time().instant().isBefore(when)) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return from;
+    }
+
     private RememberedReplies withoutOldest() {
         return without(byTime.at(0));
     }

@@ -164,7 +164,9 @@ final class EntryDraft {
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());
         host.shortage().begin(withdrawal);
-        var outcome = known.orElseGet(() -> intent.on(builder));
+        var outcome =
+                known.or(() -> request.flatMap(_ -> refusalOfId(builder)))
+                        .orElseGet(() -> intent.on(builder));
         if (host.shortage().end()) {
             return null;
         }
@@ -179,6 +181,13 @@ final class EntryDraft {
         bytes += result == null ? 0 : Answers.length(result);
         isFull |= bytes >= Math.min(ENOUGH_BYTES, mostBytes(host)) || !host.hasTimeForCall();
         return result;
+    }
+
+    private Optional<Intent.Outcome> refusalOfId(TransactionBuilder builder) {
+        var settings = host.settings();
+        return host.state()
+                .refusalOfId(builder.time(), settings.eviction().limit(settings.memory().max()))
+                .map(busy -> new Intent.Outcome.Refused(busy.why() + " (" + busy.limit() + ")"));
     }
 
     /// Removes expired content with its time to live, as far as the entry has room.

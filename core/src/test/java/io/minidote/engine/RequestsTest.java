@@ -312,17 +312,56 @@ class RequestsTest {
     }
 
     @Test
-    void theOldestIsForgottenBeyondTheCountOfTheWindow() {
+    void aFullWindowRefusesNewIdsUntilOldOnesEnd() {
         var cluster = Cluster.running("a");
         var a = cluster.machine("a");
         cluster.dedup = new DedupWindow(Duration.ofHours(1), 2);
         a.restart();
         ask(a, "first");
-        a.update(VectorClock.EMPTY, once(RequestId.of("order 18"), "", increment(0)));
+        told(a.update(VectorClock.EMPTY, once(RequestId.of("order 18"), "", increment(0))));
+        var third = once(RequestId.of("order 19"), "third", increment(0));
+        assertThat(a.update(VectorClock.EMPTY, third).toString())
+                .contains("Busy", "dedup.window.count");
         assertDoneOnce(a);
-        a.update(VectorClock.EMPTY, once(RequestId.of("order 19"), "", increment(0)));
-        assertThat(a.view.answers().size()).isEqualTo(2);
-        assertThat(told(ask(a, "another"))).isEqualTo(Bytes.of("another"));
+        assertThat(a.update(increment(0))).isInstanceOf(Response.Updated.class);
+
+        cluster.pass(Duration.ofMinutes(61).toMillis());
+        assertThat(told(a.update(VectorClock.EMPTY, third))).isEqualTo(Bytes.of("third"));
+    }
+
+    @Test
+    void idsOfBothSidesOfACutAreKept() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        cluster.dedup = new DedupWindow(Duration.ofHours(1), 2);
+        a.restart();
+        cluster.settle();
+        cluster.isolate("b");
+        ask(a, "first");
+        cluster.pass(100);
+        for (var id : List.of("order 18", "order 19")) {
+            cluster.machine("b")
+                    .update(VectorClock.EMPTY, once(RequestId.of(id), "", increment(0)));
+        }
+        cluster.heal("b");
+        cluster.settle();
+        assertDoneOnce(a);
+    }
+
+    @Test
+    void idsLeaveMostOfTheMemoryToTheData() {
+        var cluster = Cluster.running("a");
+        var a = cluster.machine("a");
+        cluster.memory.put("a", new MemoryLimit(100_000, 0));
+        a.restart();
+        ask(a, "first");
+        Response last = null;
+        for (var i = 0; i < 200; i++) {
+            last = a.update(VectorClock.EMPTY, once(RequestId.of("id " + i), "", increment(0)));
+        }
+        assertThat(last.toString()).contains("Busy", "memory.max");
+        assertThat(a.view.answers().weight()).isBetween(20_000L, 26_000L);
+        assertDoneOnce(a);
     }
 
     @Test
@@ -332,17 +371,18 @@ class RequestsTest {
         var c = cluster.machine("c");
         cluster.dedup = new DedupWindow(Duration.ofHours(1), 4);
         a.restart();
+        cluster.dedup = DedupWindow.USUAL;
         cluster.isolate("c");
         c.ahead = Duration.ofDays(1);
         c.restart();
         cluster.pass(20_000);
-        for (var i = 0; i < 8; i++) {
+        for (var i = 0; i < 12; i++) {
             told(c.update(VectorClock.EMPTY, once(RequestId.of("ahead " + i), "", increment(0))));
         }
         ask(a, "first");
         cluster.cut.clear();
         cluster.settle();
-        assertThat(a.view.answers().size()).isEqualTo(4);
+        assertThat(a.view.answers().size()).isEqualTo(8);
         assertDoneOnce(a);
 
         for (var answer : List.of("next", "again")) {

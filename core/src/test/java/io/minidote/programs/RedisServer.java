@@ -29,8 +29,18 @@ public final class RedisServer implements AutoCloseable {
     /// @param folder the server's own; it loads a `dump.rdb` that is there
     /// @param options further arguments, which override the usual ones
     public RedisServer(Program program, Path folder, String... options) throws IOException {
+        this(List.of(program.server()), folder, options);
+    }
+
+    /// Starts a server with a file of settings, which it may rewrite.
+    public RedisServer(Program program, Path folder, Path settings) throws IOException {
+        this(List.of(program.server(), settings.toString()), folder);
+    }
+
+    private RedisServer(List<String> program, Path folder, String... options) throws IOException {
         port = freePort();
-        var command = new ArrayList<>(List.of(program.server(), "--port", Integer.toString(port)));
+        var command = new ArrayList<>(program);
+        command.addAll(List.of("--port", Integer.toString(port)));
         command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--appendonly", "no"));
         command.addAll(List.of("--hz", "500")); // how often it looks at the time
         command.addAll(List.of(options));

@@ -58,7 +58,7 @@ interface NodeSettings {
                     "dedup.window.count",
                     SettingType.count(0),
                     DedupWindow.USUAL.count(),
-                    "maximum number of remembered request ids");
+                    "maximum number of remembered request ids; beyond it, or beyond a quarter of memory.max, requests with new ids are refused");
 
     Setting<Duration> EXPIRY_DELAY =
             Setting.duration(

@@ -42,6 +42,20 @@ public final class RequestIds {
         return known.isPresent();
     }
 
+    /// Refuses a request with a new id for which there is no room. A move brings ids that were
+    /// accepted elsewhere.
+    ///
+    /// @param memory the limit of the data
+    /// @return whether the request is answered
+    boolean refuseIfFull(CallId id, Intent intent, long memory) {
+        if (intent.facts().request().isEmpty() || intent.facts().isOfMove()) {
+            return false;
+        }
+        var refusal = context.state.refusalOfId(context.time.expiry(), memory);
+        refusal.ifPresent(busy -> context.reply(id, busy));
+        return refusal.isPresent();
+    }
+
     /// The record of a request that has ended with this result; empty if it has no id.
     Optional<RequestRecord> record(Intent intent, Object result, TransactionBuilder ended) {
         var request = intent.facts().request();

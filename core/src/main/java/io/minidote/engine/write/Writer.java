@@ -1,5 +1,6 @@
 package io.minidote.engine.write;
 
+import io.minidote.state.ExpiryHold;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -340,7 +341,7 @@ public final class Writer {
         }
         if (needsOwnFrame(view, intent)) {
             shared.end();
-            if (ids.answerAgain(id, intent)) {
+            if (ids.answerAgain(id, intent) || ids.refuseIfFull(id, intent, evictor.limit())) {
                 return Optional.empty();
             }
         }
@@ -380,6 +381,10 @@ public final class Writer {
         if (context.state.move().isReadOnly(context.self.name())
                 && mayChangeKeys(builder, intent)) {
             outcome = new Intent.Outcome.Refused(Move.READ_ONLY);
+        } else if (context.state.isImporting(builder.time())
+                && !builder.isImport()
+                && mayChangeKeys(builder, intent)) {
+            outcome = new Intent.Outcome.Refused(ExpiryHold.READ_ONLY);
         } else if (builder.wantsGroup()
                 && !Intent.Outcome.DROPPED.equals(outcome)
                 && !(outcome instanceof Intent.Outcome.Expects)) {

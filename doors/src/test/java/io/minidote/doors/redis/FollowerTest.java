@@ -381,7 +381,7 @@ return all
         assertThat(redis.ask("FUNCTION", "LIST")).contains("late").doesNotContain("early");
         assertThat(redis.ask("KEYS", "*")).isEqualTo("[\"hash\"]");
         assertThat(redis.ask("HKEYS", "hash")).isEqualTo("[\"stays\"]");
-        assertThat(info(a, "follower0")).contains("state=online", "omitted=1");
+        assertThat(info(a, "follower0")).contains("state=online", "omitted=2");
         a.ask("FLUSHALL");
         catchUp();
         assertThat(redis.ask("DBSIZE")).isEqualTo(":0");

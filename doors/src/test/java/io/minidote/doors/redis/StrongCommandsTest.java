@@ -52,6 +52,20 @@ class StrongCommandsTest {
     }
 
     @Test
+    void aRequestIdIsRefusedIfItCouldNotBeRemembered() throws IOException {
+        check(c, "MINIDOTE.ONCE first INCR s:n", ":1");
+        var large = "x".repeat((int) (Replicas.MEMORY / 64));
+        c.ask("SET", "large", large);
+        for (var i = 0; i < 16; i++) {
+            c.ask("MINIDOTE.ONCE", "id" + i, "SET", "large", large, "GET");
+        }
+        for (var key : List.of("s:n", "n")) {
+            assertThat(c.ask("MINIDOTE.ONCE", "new", "INCR", key)).contains("dedup.window.time");
+        }
+        check(c, "MINIDOTE.ONCE first INCR s:n; GET s:n; GET n", ":1; 1; nil");
+    }
+
+    @Test
     void readsAdditionsAndOtherKeysStayLocal() throws IOException {
         check(
                 b,

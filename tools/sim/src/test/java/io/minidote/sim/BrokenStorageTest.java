@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import java.time.Duration;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 
@@ -140,12 +141,13 @@ class BrokenStorageTest {
     }
 
     @Test
-    void onlyTheLatestRequestIsRemembered() {
+    void requestsAreRememberedTooBriefly() {
         checker("P7 once")
                 .notices((self, settings, saved) ->
                         Subject.real(
                                 self,
-                                settings.with(new DedupWindow(settings.dedup().time(), 1)),
+                                settings.with(
+                                        new DedupWindow(Duration.ZERO, settings.dedup().count())),
                                 saved));
     }
 

@@ -121,7 +121,7 @@ public final class RestoreCommands {
                 return cleared;
             }
         }
-        var isOver = due > 0 && due <= writing.time().millis();
+        var isOver = due > 0 && due <= writing.expiredUpTo();
         var answer = Answer.OK;
         for (var piece : portion.joinedPieces()) {
             if (piece.type() == BoundedCounter.TYPE

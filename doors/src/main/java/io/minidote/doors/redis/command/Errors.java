@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.command;
 
+import io.minidote.state.ExpiryHold;
 import io.minidote.base.Bytes;
 import io.minidote.budget.HeapFull;
 import io.minidote.codec.ClockText;
@@ -174,8 +175,7 @@ public final class Errors {
             case Response.Updated(_, Answer answer) -> answer;
             case Response.Updated(_, Bytes kept) -> StoredReply.read(kept);
             case Response.Updated _, Response.Covered _ -> Answer.OK;
-            case Response.Refused(var why) ->
-                    why.equals(Move.READ_ONLY) ? READ_ONLY : Answer.error(why);
+            case Response.Refused(var why) -> refusal(why);
             case Response.Late(var lacking) ->
                     new Answer.Failure(
                             "TIMEOUT this replica still lacks %s of the clock".formatted(lacking));
@@ -230,5 +230,12 @@ public final class Errors {
         } catch (HeapFull _) {
             return HEAP_FULL;
         }
+    }
+
+    private static Answer refusal(String why) {
+        if (why.equals(ExpiryHold.READ_ONLY)) {
+            return new Answer.Failure("READONLY " + why);
+        }
+        return why.equals(Move.READ_ONLY) ? READ_ONLY : Answer.error(why);
     }
 }

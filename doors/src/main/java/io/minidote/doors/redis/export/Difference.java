@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.export;
 
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.script.FunctionLibraries;
@@ -29,8 +30,8 @@ final class Difference {
 
     private final Predicate<String> knows;
 
-    /// Whether the follower has the module of a type, once a key of that type was due.
-    private final Map<ModuleType, Boolean> modules = new HashMap<>();
+    /// Whether the follower has a command, once a key that needs it was due.
+    private final Map<String, Boolean> known = new HashMap<>();
 
     /// @param knows asks the follower whether it has a command; not within a transaction
     Difference(
@@ -50,7 +51,9 @@ final class Difference {
     void write(View before, Backlog.Cut cut) {
         var after = cut.view();
         for (var at : cut.keys().keySet()) {
-            var _ = find(after, at, Omissions.IGNORED); // its probe must precede the transaction
+            // Their probes must precede the transaction.
+            var _ = find(before.asReported(at), at, Omissions.IGNORED);
+            var _ = find(after, at, Omissions.IGNORED);
         }
         out.command("MULTI");
         cut.keys().forEach((at, changes) -> key(at, before, after, changes));
@@ -92,16 +95,35 @@ final class Difference {
                 });
     }
 
+    /// Reports all content of a view that the follower can't hold.
+    void reportOmissions(View view) {
+        new RdbWriter(Dialect.FOLLOWER, omissions, _ -> {}).write(view, databases);
+        RedisKey.forEach(view, at -> find(view, at, omissions));
+        if (isOld) {
+            writeFunctions(view);
+        }
+    }
+
     /// A key as the follower can hold it.
     private RedisKey find(View view, Location at, Omissions omitted) {
         var key = RedisKey.of(view, at, databases, omitted);
         if (key.value() != null
                 && key.value().type() instanceof ModuleType type
-                && !modules.computeIfAbsent(type, _ -> knows.test(type.probe()))) {
+                && !has(type.probe())) {
             omitted.add(at, "a value of the module type " + key.value().type().name);
             return RedisKey.ABSENT;
         }
+        if (key.value() != null
+                && key.value().state() instanceof RecursiveResetMap hash
+                && hash.expires()
+                && !has("HTTL FIELDS 1 f")) {
+            omitted.add(at, "the expiries of fields");
+        }
         return key;
+    }
+
+    private boolean has(String command) {
+        return known.computeIfAbsent(command, knows::test);
     }
 
     private void key(Location at, View before, View after, Changes changes) {

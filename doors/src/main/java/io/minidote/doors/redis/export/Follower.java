@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.export;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
@@ -66,7 +68,13 @@ final class Follower {
 
     private final Connection connection;
     private final Queue<CompletableFuture<Long>> awaitingOffset = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<List<String>>> awaitingOmissions =
+            new ConcurrentLinkedQueue<>();
     private final Set<Location> logged = new HashSet<>();
+
+    /// Some keys that have lost content since the last question about them, with that content.
+    private final Map<Location, String> omissions = new LinkedHashMap<>();
+
     private volatile @Nullable Thread thread;
 
     /// The offset that it has acknowledged; -1 until it has loaded the file.
@@ -123,6 +131,7 @@ final class Follower {
         } finally {
             connection.close();
             awaitingOffset.forEach(each -> each.cancel(false));
+            awaitingOmissions.forEach(each -> each.cancel(false));
         }
     }
 
@@ -148,6 +157,30 @@ final class Follower {
         awaitingOffset.add(offset);
         LockSupport.unpark(thread);
         return offset.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /// Up to [#LOGGED] keys of which the follower lacks content now, each as a line of text.
+    CompletableFuture<List<String>> omissions() {
+        var lines = new CompletableFuture<List<String>>();
+        awaitingOmissions.add(lines);
+        LockSupport.unpark(thread);
+        return lines.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /// Earlier omissions may have ended with their keys, so all data is read if there were any.
+    private List<String> omissions(View view, Difference difference) {
+        if (!omissions.isEmpty()) {
+            omissions.clear();
+            difference.reportOmissions(view);
+        }
+        return omissions.entrySet().stream()
+                .map(each ->
+                        "%s/%s: %s"
+                                .formatted(
+                                        Errors.shortened(each.getKey().bucket()),
+                                        Errors.shortened(each.getKey().key()),
+                                        each.getValue()))
+                .toList();
     }
 
     /// Its line of INFO.
@@ -211,9 +244,14 @@ final class Follower {
                 difference.writeRest(view, dialect);
             }
             while (isAlive(acknowledges)) {
+                var asking = awaitingOmissions.peek();
                 view = sendChanges(view, backlog, difference, out);
+                if (asking != null) {
+                    asking.complete(omissions(view, difference));
+                    awaitingOmissions.remove();
+                }
                 Thread.sleep(GATHERING);
-                if (backlog.isEmpty() && awaitingOffset.isEmpty()) {
+                if (backlog.isEmpty() && awaitingOffset.isEmpty() && awaitingOmissions.isEmpty()) {
                     LockSupport.parkNanos(HEARTBEAT.toNanos());
                 }
             }
@@ -289,6 +327,9 @@ final class Follower {
     }
 
     private void omit(Location at, String part) {
+        if (omissions.size() < LOGGED) {
+            omissions.putIfAbsent(at, part);
+        }
         if (logged.size() < LOGGED && logged.add(at)) {
             omitted = logged.size();
             LOG.warn(

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.export;
 
+import java.util.concurrent.CompletableFuture;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -54,10 +55,10 @@ public final class FollowerCommands {
                             ConnectionStep.alone(FollowerCommands::export).withData(),
                             Trait.OF_TOOLS),
                     MINIDOTE.flow(
-                            "minidote.offset id",
+                            "minidote.offset id [OMITTED]",
                             Manner.SAVES,
                             "Returns the offset at which the follower with this `master_replid` has "
-                                    + "everything that this node has now.",
+                                    + "everything that this node has now. With OMITTED, returns up to 100 keys with content that it can't hold.",
                             ConnectionStep.of(FollowerCommands::offset).withData(),
                             Trait.OF_TOOLS));
 
@@ -149,12 +150,23 @@ public final class FollowerCommands {
 
     private static void offset(Connection connection, Request request) {
         var reply = connection.blockingRequests().barrier();
+        var lists = request.size() > 2;
+        if (lists && (request.size() > 3 || !request.isKeyword(2, "OMITTED"))) {
+            reply.accept(Errors.SYNTAX);
+            return;
+        }
+        if (lists && !mayReadAll(connection)) {
+            reply.accept(new Answer.Failure("NOPERM OMITTED needs the right to read all keys"));
+            return;
+        }
         for (var follower : Follower.all(connection.door())) {
             if (follower.id.equals(request.word(1).text())) {
+                CompletableFuture<Answer> answer =
+                        lists
+                                ? follower.omissions().thenApply(Answer::bulks)
+                                : follower.offset().thenApply(Answer::number);
                 var _ =
-                        follower.offset()
-                                .thenApply(Answer::number)
-                                .exceptionally(_ ->
+                        answer.exceptionally(_ ->
                                         Answer.error("the follower has left, or takes no data"))
                                 .thenAccept(reply);
                 return;

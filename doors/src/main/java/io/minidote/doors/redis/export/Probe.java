@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.export;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.minidote.doors.redis.types.Output;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -17,12 +19,14 @@ final class Probe {
 
     /// Returns the offset whose acknowledgement ends the probe.
     ///
-    /// @param command takes one key
+    /// @param command its name and its arguments after the key, with spaces between them
     long send(String command, Output out) {
         out.command("PING");
         within = out.count();
         out.command("MULTI");
-        out.command(command, "");
+        var words = new ArrayList<>(List.of(command.split(" ")));
+        words.add(1, "");
+        out.command(words.toArray());
         // A periodic acknowledgement may have this offset too, but only one.
         out.command("REPLCONF", "GETACK", "*");
         out.command("REPLCONF", "GETACK", "*");

@@ -87,6 +87,7 @@ public final class ImportBatch {
         }
         writing.conditions().forbidEviction();
         writing.conditions().markAsLoad();
+        writing.conditions().markAsImport();
         return Optional.of(new ImportBatch(writing, request, position));
     }
 

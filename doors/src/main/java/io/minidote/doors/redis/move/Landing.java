@@ -1,5 +1,7 @@
 package io.minidote.doors.redis.move;
 
+import io.minidote.clock.HybridTime;
+import java.util.stream.Stream;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -35,6 +37,9 @@ import java.util.function.BiConsumer;
 ///
 /// The last transaction of a batch stores its position, with the keys that have to be sent again.
 /// Earlier ones may be repeated. So each batch counts once, however often it arrives.
+///
+/// Nothing expires here before the switch, because this clock may be wrong. The old shard sends its
+/// expiries as deletions.
 final class Landing {
 
     private static final String NOT_HERE =
@@ -141,6 +146,7 @@ final class Landing {
             throws InterruptedException {
         var together = new ArrayList<Cargo>();
         var answers = new ArrayList<CompletableFuture<Response>>();
+        var expired = new LinkedHashSet<Location>();
         for (var cargo : load) {
             switch (cargo.kind()) {
                 case ANSWER -> answers.add(replies.queue(remember(cargo)));
@@ -149,13 +155,22 @@ final class Landing {
                     run(List.copyOf(together), (_, _) -> {});
                     together.clear();
                     assignConcurrently(cargo);
+                    // An interactive transaction can't hold an expiry.
+                    if (cargo.number() > 0 && cargo.number() <= replica.now().toEpochMilli()) {
+                        expired.add(cargo.at());
+                    }
                 }
                 case PORTION, BAN, EMPTY, COMMAND -> together.add(cargo);
             }
         }
         replica.flush();
         answers.forEach(response -> Replies.result(response.join()));
-        return run(together, end);
+        var again = run(together, (batch, own) -> end.accept(batch, joined(own, expired)));
+        return joined(again, expired);
+    }
+
+    private static List<Location> joined(List<Location> keys, Set<Location> more) {
+        return Stream.concat(keys.stream(), more.stream()).distinct().toList();
     }
 
     private static long number(Cargo cargo, int index) {
@@ -189,6 +204,7 @@ final class Landing {
                             || !writing.next().replica().equals(filling.by().replica())) {
                         return new Outcome.Done(new Answer.Failure(NOT_HERE));
                     }
+                    writing.conditions().holdExpiry(0);
                     var batch =
                             ImportBatch.begin(writing, request, position, expected).orElse(null);
                     if (batch == null) {
@@ -279,7 +295,8 @@ final class Landing {
             var place = 0L;
             while (MovedKeys.areDivided(bucket)) {
                 var keys = new ArrayList<Bytes>();
-                place = ImportBatch.nextKeys(replica.view().bucket(bucket), place, keys);
+                var withExpired = replica.view().objects().bucket(bucket, HybridTime.ZERO);
+                place = ImportBatch.nextKeys(withExpired, place, keys);
                 delete(
                         keys.stream()
                                 .map(key -> new Location(bucket, key))

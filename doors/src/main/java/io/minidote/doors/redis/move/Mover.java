@@ -179,11 +179,20 @@ final class Mover {
                 .orElse(0);
     }
 
-    /// The names that the clocks and tokens of this shard may contain.
+    /// The names that the clocks and tokens of this shard may contain, and the cuts of its
+    /// forgotten replicas.
     private List<String> names(View view) {
         var names = new TreeSet<>(view.move().former());
         view.clock().replicas().forEach(each -> names.add(each.toString()));
-        view.membership().retired().keySet().forEach(each -> names.add(each.toString()));
+        var membership = view.membership();
+        var forgotten = new TreeSet<>(membership.members());
+        forgotten.removeAll(membership.remaining());
+        forgotten.addAll(membership.retired().keySet());
+        for (var each : forgotten) {
+            var reissued = membership.reissued().getOrDefault(each, 0L);
+            names.add(each.toString());
+            names.add(Move.cut(each, Math.max(view.clock().get(each), reissued)));
+        }
         var shards = replica.shards();
         if (shards != null) {
             names.add(shards.own().name());
@@ -255,7 +264,10 @@ final class Mover {
                         request.word(2).text(),
                         lastSlots.stream().map(Integer::valueOf).toList(),
                         number(request, 3));
-        if (!replica.view().move().takesReads()) {
+        var move = replica.view().move();
+        // A repeated switch asks for complete rounds, to fill a new shard that has lost its data.
+        var refills = move.hasMoved() && (feed != null || number(request, 7) > 0);
+        if (!move.takesReads() && !refills) {
             return new Answer.Failure("ENDED this database has moved, or is being filled");
         }
         if (feed != null && !feed.plan.move().equals(plan.move()) && isInUse()) {

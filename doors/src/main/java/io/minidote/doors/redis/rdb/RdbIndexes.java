@@ -28,6 +28,7 @@ final class RdbIndexes {
     // Flags of an index.
     private static final int HAS_STOP_WORDS = 0x8;
     private static final int HAS_SYNONYMS = 0x100;
+    private static final int IS_TEMPORARY = 0x200;
     private static final int SKIPS_INITIAL_SCAN = 0x1000;
 
     // Algorithms for vectors. A tiered one is followed by the algorithm of its graph.
@@ -122,8 +123,13 @@ final class RdbIndexes {
         }
         if ((flags & HAS_SYNONYMS) != 0) {
             skipSynonyms();
+            items.accept(
+                    Item.skipped(0, name, "the synonyms of this search index are not supported"));
         }
-        integer(); // the timeout of a temporary index
+        var timeout = integer();
+        if ((flags & IS_TEMPORARY) != 0) {
+            add("TEMPORARY", timeout / 1_000);
+        }
         words.addAll(schema);
         Item.index(name, words).forEach(items);
         for (var left = count(); left > 0; left--) {
@@ -225,7 +231,6 @@ final class RdbIndexes {
                 string();
             }
         }
-        in.omit("the synonyms of search indexes");
     }
 
     private void add(Object... more) {

@@ -30,11 +30,18 @@ class RdbIndexesTest {
                 """;
         assertThat(read(26, data))
                 .containsExactly(
+                        "the synonyms of this search index are not supported",
                         "FT._DROPINDEXIFX i",
                         "FT._CREATEIFNX i ON JSON PREFIX 1 d: SCORE 1.0 LANGUAGE german STOPWORDS 1 und SCHEMA"
                                 + " $.t AS t TEXT WEIGHT 2.0 NOSTEM SORTABLE UNF g TAG CASESENSITIVE INDEXMISSING"
                                 + " v VECTOR HNSW 14 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE M 16 EF_CONSTRUCTION 200 EF_RUNTIME 10 EPSILON 0.5",
                         "FT.ALIASUPDATE latest i");
+    }
+
+    @Test
+    void aTemporaryIndexKeepsItsOption() throws IOException {
+        var data = "1 1 i~ 512 1 g~ 0 8 0 0 7 ~ HASH~ 1 d:~ 0 0 0 0 1.0 0 0 9000 0";
+        assertThat(read(26, data).getLast()).contains("TEMPORARY 9 SCHEMA");
     }
 
     @Test
