@@ -68,7 +68,9 @@ class ExportTest {
 
     private Said export(String... arguments) {
         return Said.by(
-                Stream.concat(Stream.of("export", "--at", "" + a.port()), Stream.of(arguments))
+                Stream.concat(
+                                Stream.of("export", "--allow-skipped", "--at", "" + a.port()),
+                                Stream.of(arguments))
                         .toArray(String[]::new));
     }
 

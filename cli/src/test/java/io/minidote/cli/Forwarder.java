@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import java.time.Instant;
+import java.time.Duration;
 import io.minidote.base.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +21,9 @@ final class Forwarder implements AutoCloseable {
 
     /// The error that answers a short, single request in place of the server, or null.
     volatile UnaryOperator<String> refusal = _ -> null;
+
+    /// Unless it is zero, `TIME` is answered in place of the server, by a clock with this error.
+    volatile Duration clockError = Duration.ZERO;
 
     Forwarder(int target) throws IOException {
         this.target = target;
@@ -51,7 +56,10 @@ final class Forwarder implements AutoCloseable {
         try {
             var server = new Socket(InetAddress.getLoopbackAddress(), target);
             sockets.addAll(List.of(client, server));
-            Thread.ofPlatform().daemon().start(() -> copy(client, server, refusal));
+            var refuses = refusal;
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> copy(client, server, request -> ownReply(request, refuses)));
             Thread.ofPlatform().daemon().start(() -> copy(server, client, _ -> null));
         } catch (IOException down) {
             client.close();
@@ -59,18 +67,28 @@ final class Forwarder implements AutoCloseable {
         }
     }
 
-    private static void copy(Socket from, Socket to, UnaryOperator<String> refusal) {
+    /// Null for a request that the server answers.
+    private String ownReply(String request, UnaryOperator<String> refuses) {
+        if (!clockError.isZero() && request.endsWith("\r\nTIME\r\n")) {
+            var seconds = "" + Instant.now().plus(clockError).getEpochSecond();
+            return "*2\r\n$%d\r\n%s\r\n$1\r\n0\r\n".formatted(seconds.length(), seconds);
+        }
+        var error = refuses.apply(request);
+        return error == null ? null : "-" + error + "\r\n";
+    }
+
+    private static void copy(Socket from, Socket to, UnaryOperator<String> ownReply) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
             var buffer = new byte[1 << 16];
             for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
-                var error =
-                        refusal.apply(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
-                if (error == null) {
+                var reply =
+                        ownReply.apply(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
+                if (reply == null) {
                     to.getOutputStream().write(buffer, 0, length);
                 } else {
-                    from.getOutputStream().write(Bytes.of("-" + error + "\r\n").toArray());
+                    from.getOutputStream().write(Bytes.of(reply).toArray());
                 }
             }
         } catch (IOException _) {

@@ -1,5 +1,7 @@
 package io.minidote.cli;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.client.ExitCode;
@@ -104,7 +106,7 @@ class ImportComparisonTest extends ImportFixture {
         assertThat(node.run(request)).isEqualTo(source.run(request));
         assertThat(node.run("XINFO GROUPS s").many().getFirst().many().get(9).number())
                 .isEqualTo(2);
-        node.run("EXPIRE early 2000");
+        alter(node, 0, "EXPIRE early 2000");
         var switched = switchOver(source, node);
         assertThat(switched.toString()).contains("'early'", "6 keys: 1 differed", "switched");
         assertThat(node.run("TTL early").number()).isBetween(800L, 1_000L);
@@ -116,10 +118,13 @@ class ImportComparisonTest extends ImportFixture {
         fill(source, Program.VALKEY);
         source.repeat(1_000, "INCR counter#");
         var follower = follow(source);
-        node.run(
+        alter(node, 2, "DEL text; RPUSH text other");
+        alter(
+                node,
+                0,
                 """
                 APPEND text !; EXPIRE number 5000; PERSIST hash; DEL set; SET stray 1; LSET long-list 300 x; ZINCRBY many-scores 1 x; PFADD hll z;
-                HEXPIRE expiring 3000 FIELDS 1 a; XACK stream g 1-1; SREM integers 1; INCR counter7; SELECT 2; DEL text; RPUSH text other; SELECT 0\
+                HEXPIRE expiring 3000 FIELDS 1 a; XACK stream g 1-1; SREM integers 1; INCR counter7\
                 """);
         var client = closing(Peer.at(source.port())).connection();
         var writes =
@@ -171,7 +176,12 @@ class ImportComparisonTest extends ImportFixture {
         var source = source(Program.VALKEY);
         source.repeat(300, "SET key# 1");
         var follower = follow(source);
-        node.repeat(300, "SET key# 2");
+        alter(
+                node,
+                0,
+                IntStream.rangeClosed(1, 300)
+                        .mapToObj("SET key%d 2"::formatted)
+                        .collect(Collectors.joining(";")));
         source.run("ACL SETUSER default -dump");
         fails(switchOver(source, node), ExitCode.FAILED, "not switched", "NOPERM", "--sample 0");
         source.run("ACL SETUSER default +dump");

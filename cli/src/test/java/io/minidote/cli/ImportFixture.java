@@ -1,5 +1,11 @@
 package io.minidote.cli;
 
+import java.nio.charset.StandardCharsets;
+import io.minidote.doors.redis.rdb.Item;
+import io.minidote.doors.redis.ingest.ItemCodec;
+import io.minidote.client.Reply;
+import io.minidote.base.Bytes;
+import io.minidote.base.ByteWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.client.ExitCode;
@@ -110,6 +116,24 @@ abstract class ImportFixture {
                                         .toString()
                                         .contains("COMMANDS")));
         assertThat(follower).isNotDone();
+    }
+
+    /// Changes the copy behind the back of a running import, by batches that keep its position.
+    ///
+    /// @param commands with semicolons between them
+    static void alter(Peer node, int database, String commands) {
+        var items = new ByteWriter();
+        for (var command : commands.split(";", -1)) {
+            var words = Stream.of(command.strip().split(" ")).map(Bytes::of).toList();
+            ItemCodec.write(new Item.Call(database, words), items);
+        }
+        var data = new String(items.toArray(), StandardCharsets.ISO_8859_1);
+        Peer.until(() -> {
+            var position = node.run("MINIDOTE.INGEST STATE").many().getFirst().text();
+            return node.connection()
+                    .call("MINIDOTE.INGEST", "APPLY", position, position, "-1", data)
+                    .equals(new Reply.Many(List.of()));
+        });
     }
 
     /// Ends an importer in the middle of its work, as a signal does.

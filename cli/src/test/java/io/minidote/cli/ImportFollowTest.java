@@ -75,7 +75,7 @@ class ImportFollowTest extends ImportFixture {
         source.run(
                 "PEXPIRE session 300; SELECT 5; SET other 1; FLUSHDB; SELECT 0; HSET session page 2; EXPIRE session 1000");
         fails(node.imports("--follow", source.url()), ExitCode.FAILED, "FLUSHDB");
-        node.run("SET later 1 PX 700");
+        alter(node, 0, "SET later 1 PX 700");
         Peer.until(() -> node.run("EXISTS session later").number() == 0);
         var _ = follow(source, "--mirror");
         assertThat(node.contents()).containsKey("0/session").isEqualTo(source.contents());

@@ -464,13 +464,16 @@ class ImportTest extends ImportFixture {
                 assertThat(node.imports(words.toArray()).toString())
                         .contains(cause)
                         .doesNotContain("hunter2"));
-        succeeds(node.imports("rediss://:hunter2%40%2F@localhost:" + port, authority));
+        succeeds(
+                node.imports(
+                        "rediss://:hunter2%40%2F@localhost:" + port, authority, "--allow-open"));
         var password = Files.writeString(folder.resolve("password"), "hunter2@/\n");
         succeeds(
                 node.imports(
                         "rediss://default@127.0.0.1:" + port,
                         authority,
                         "--flush",
+                        "--allow-open",
                         "--source-tls-any-name",
                         "--source-password-file",
                         password));

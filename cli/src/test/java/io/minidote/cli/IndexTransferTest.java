@@ -87,7 +87,13 @@ class IndexTransferTest extends ImportFixture {
         hasTheShop(second);
 
         var exported = folder.resolve("shop.rdb");
-        var said = Said.by("export", "--at", "" + second.port(), exported.toString());
+        var said =
+                Said.by(
+                        "export",
+                        "--allow-skipped",
+                        "--at",
+                        "" + second.port(),
+                        exported.toString());
         succeeds(node.imports(exported));
         var commands =
                 said.out()

@@ -63,6 +63,8 @@ class MovingPageTest {
                     if (command.endsWith("&")) {
                         running.add(start(() -> type(command.replace("&", ""))));
                         Peer.until(() -> atB.run("EXISTS counter").number() == 1);
+                        assertThat(atB.connection().call("SET", "early", "1"))
+                                .matches(it -> it.failsWith("READONLY"));
                         ImportFixture.fails(
                                 atB.imports("--follow", "redis://127.0.0.1:" + old),
                                 ExitCode.FAILED,

@@ -337,6 +337,9 @@ class ReshardingFaultsTest {
             from.awaitServing();
             to.awaitServing();
             var tls = secrets.tls("s1-a");
+            try (var client = Secrets.logIn(from.port(0, 0), tls)) {
+                run(client, "ACL SETUSER app on >app ~* +@all -flushall");
+            }
             try (var client = Secrets.logIn(from.port(1, 0), tls)) {
                 run(client, "SET a 1", "ACL SETUSER app on >app ~* +@all -flushall");
                 assertThat(client.call("AUTH", "app", "app").text()).isEqualTo("OK");

@@ -402,12 +402,12 @@ class RestoreTest {
     }
 
     @Test
-    void usersAreSavedAndRestoredOnRequest() throws IOException {
+    void savedUsersReplaceOthersOnlyOnRequest() throws IOException {
         ask(atA, "ACL SETUSER ann on >secret ~shop:* &news +@read (~log:* +xadd)");
         var saved = ask(atA, "ACL LIST");
-        succeeds("backup");
+        succeeds("backup --no-users");
         assertThat(run("restore --users").err()).contains("has no users");
-        succeeds("backup --users");
+        succeeds("backup");
 
         ask(atA, "ACL SETUSER ann nopass allkeys +@all (~more +get)");
         ask(atA, "ACL SETUSER bob on");

@@ -283,7 +283,9 @@ class ShardedMovingTest extends ImportFixture {
         var follower = followAtShards(primary);
         primary.run("INCR {b}; WAIT 2 0");
         replica.run("REPLICAOF NO ONE");
-        shards.getLast().repeat(5, "SET {a}# " + "x".repeat(190_000));
+        for (var i = 1; i <= 5; i++) {
+            alter(shards.getLast(), 0, "SET {a}" + i + " " + "x".repeat(190_000));
+        }
         shards.getLast().run("CONFIG SET maxmemory 960kb"); // an import may take an eighth more
         primary.run("MULTI; INCR {b}; SET {a} " + "x".repeat(200_000) + "; EXEC");
         fails(follower.join(), ExitCode.FAILED, "OOM");
@@ -338,7 +340,7 @@ class ShardedMovingTest extends ImportFixture {
         follower = followAtShards(primaries.getFirst(), "--mirror");
         write(primaries, commands);
         var expected = contents(primaries);
-        shards.getFirst().run("SET {b}stray 1");
+        alter(shards.getFirst(), 0, "SET {b}stray 1");
         var switched = switchOver(seed, middle());
         succeeds(switched);
         assertThat(switched.toString()).contains("'{b}stray'", "168 keys: 1 differed");

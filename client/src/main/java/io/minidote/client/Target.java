@@ -144,6 +144,9 @@ public final class Target {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
+    /// The request that replaces the usual login, or empty.
+    private List<String> login = List.of();
+
     private final Duration patience;
 
     public Target() {
@@ -182,7 +185,16 @@ public final class Target {
         return other;
     }
 
-    /// Another server, with the same options for the login.
+    /// Another server, with the same options for the login. The node that this target has reached,
+    /// with another login.
+    public Target as(String user, String password) {
+        var other = at("");
+        other.reached = Objects.requireNonNull(reached);
+        other.shard = shard;
+        other.login = List.of("AUTH", user, password);
+        return other;
+    }
+
     private Target at(String address) {
         var other = new Target(patience);
         other.at = address;
@@ -351,6 +363,10 @@ public final class Target {
 
     /// Logs in if a password or a user is given, or if the node demands it.
     private void logIn(Address address, RespConnection connection) throws IOException {
+        if (!login.isEmpty()) {
+            demandSuccess(address, connection.call(login));
+            return;
+        }
         var user = access.user().or(address::user);
         var password = access.password(environment());
         if (password.isEmpty() && user.isEmpty()) {

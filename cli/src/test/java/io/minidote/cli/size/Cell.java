@@ -108,7 +108,13 @@ record Cell(Operation operation, Victim victim) {
             case SNAPSHOT -> snapshot(full);
             case BACKUP -> throughFile(full, "restore", full.values(), "backup");
             case EXPORT ->
-                    throughFile(full, "import", ofRedis(full.values()), "export", "--for=redis");
+                    throughFile(
+                            full,
+                            "import",
+                            ofRedis(full.values()),
+                            "export",
+                            "--for=redis",
+                            "--allow-skipped");
             case RESHARDING -> reshard(full);
             case JOIN -> join(full);
             case COMPARISON -> compare(full);

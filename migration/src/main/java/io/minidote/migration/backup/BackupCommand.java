@@ -1,5 +1,7 @@
 package io.minidote.migration.backup;
 
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.UserList;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
@@ -33,8 +35,8 @@ import picocli.CommandLine.Spec;
                     + "Clients can keep writing. With shards it saves all of them, each at a slightly different "
                     + "moment.",
             "",
-            "`minidote restore` brings it back, into this or another cluster. Users and their passwords"
-                    + " are in the file only with --users. The patterns of strong keys are always in it.",
+            "`minidote restore` brings it back, into this or another cluster. The file also has the users,"
+                    + " with the hashes of their passwords, and the patterns of strong keys.",
             "",
             "Examples:",
             "  minidote backup monday.backup",
@@ -55,8 +57,10 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--users",
-            description = "Also save the users, with the hashes of their passwords.")
-    private boolean users;
+            negatable = true,
+            description =
+                    "Save the users or fail, or leave them out (default: save them if you may list them).")
+    private @Nullable Boolean users;
 
     @Option(names = Shards.ONE_SHARD, description = "Save only the shard of the node.")
     private boolean oneShard;
@@ -82,19 +86,29 @@ public final class BackupCommand implements Callable<Integer> {
     /// Saves the data of a database to a file.
     ///
     /// @param moment a time or clock, for the data of an earlier moment
+    /// @param users null to save them if there are any, and if that is allowed
     static Saved save(
             Target target,
             boolean oneShard,
             Optional<String> moment,
-            boolean users,
+            @Nullable Boolean users,
             Path file,
             PrintWriter err)
             throws IOException {
         try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
             var views = new ArrayList<ShardView>();
+            var protection = Protection.OPEN;
+            var lists = new ArrayList<UserList>();
             for (var shard : shards.all()) {
-                views.add(begin(shard, moment, users));
+                protection = Protection.STRONGER.apply(protection, Protection.of(shard.target()));
+                lists.add(users(shard, moment, users, err));
+                views.add(begin(shard, moment));
             }
+            var savesUsers =
+                    lists.stream().noneMatch(list -> list.rules().isEmpty())
+                            && (users != null || !lists.stream().allMatch(UserList::isUntouched));
+            var access =
+                    new SavedAccess(protection, savesUsers && !UserList.differing(lists).isEmpty());
             var patterns = BackupPatterns.of(shards, err);
             var progress = new Progress(err, err);
             var total =
@@ -106,7 +120,7 @@ public final class BackupCommand implements Callable<Integer> {
                             file,
                             views.stream()
                                     .map(ShardView::clock)
-                                    .collect(Collectors.joining(",")))) {
+                                    .collect(Collectors.joining(",", "", access.words())))) {
                 var selection = new BackupSelection(err);
                 var keys = 0L;
                 var received = 0L;
@@ -120,8 +134,7 @@ public final class BackupCommand implements Callable<Integer> {
                         view =
                                 begin(
                                         shards.reconnect(view.shard(), RespConnection.FOR_EVER),
-                                        moment,
-                                        users);
+                                        moment);
                     }
                     var connection = view.shard().connection();
                     // Requests the next entries while the present ones are written.
@@ -148,8 +161,11 @@ public final class BackupCommand implements Callable<Integer> {
                     }
                     earlierShards += view.bytes();
                     connection.close(); // releases the view
-                    for (var user : view.users()) {
-                        if (selection.takes(user, view.shard().owner())) {
+                    for (var each : lists.get(i).rules().entrySet()) {
+                        var user =
+                                new BackupFile.Entry(
+                                        BackupFile.USERS, each.getKey(), 0, each.getValue());
+                        if (savesUsers && selection.takes(user, view.shard().owner())) {
                             backup.add(user);
                         }
                     }
@@ -173,8 +189,7 @@ public final class BackupCommand implements Callable<Integer> {
     /// The moment of one shard.
     ///
     /// @param bytes the memory of its data, or -1
-    private record ShardView(
-            Shards.Member shard, String clock, long bytes, List<BackupFile.Entry> users) {
+    private record ShardView(Shards.Member shard, String clock, long bytes) {
 
         /// A node closes an idle backup when updates need its memory.
         boolean isEnded() {
@@ -187,23 +202,32 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private static ShardView begin(Shards.Member shard, Optional<String> moment, boolean users)
+    /// Empty if the users are not wanted, or may not be listed.
+    private static UserList users(
+            Shards.Member shard, Optional<String> moment, @Nullable Boolean wanted, PrintWriter err)
+            throws IOException {
+        if (Boolean.FALSE.equals(wanted)) {
+            return new UserList();
+        }
+        var reply = call(shard.connection(), moment, "ACL", "LIST");
+        if (wanted == null && reply.failsWith("NOPERM")) {
+            err.println(
+                    "the backup lacks the users, because it has no right to ACL LIST"
+                            + shard.owner().place());
+            return new UserList();
+        }
+        return UserList.of(reply.orFail());
+    }
+
+    private static ShardView begin(Shards.Member shard, Optional<String> moment)
             throws IOException {
         var connection = shard.connection();
-        var lines =
-                users
-                        ? call(connection, moment, "ACL", "LIST").orFail().texts()
-                        : List.<String>of();
         var begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN", "PARTS");
         if (begun.failsWith("ERR wrong number of arguments")) { // from an earlier release
             begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
         }
         var head = begun.orFail().many();
-        return new ShardView(
-                shard,
-                head.get(0).text(),
-                progress(connection, 1),
-                lines.stream().map(BackupUsers::entry).toList());
+        return new ShardView(shard, head.get(0).text(), progress(connection, 1));
     }
 
     private static Reply call(RespConnection connection, Optional<String> moment, String... command)

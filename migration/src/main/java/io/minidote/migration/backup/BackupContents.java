@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.migration.load.UserList;
 import io.minidote.base.Latin1;
 import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
@@ -21,7 +22,8 @@ public final class BackupContents {
     private static final long QUIET_BYTES = 8 << 20;
 
     final Path file;
-    final BackupUsers users = new BackupUsers();
+    final UserList users = new UserList();
+    final SavedAccess access;
     final BackupPatterns patterns = new BackupPatterns();
 
     /// The keys whose data is damaged, or of a later release.
@@ -45,21 +47,23 @@ public final class BackupContents {
     public BackupContents(Path file, boolean thoroughly, Progress progress) throws IOException {
         this.file = file;
         this.progress = progress;
-        read(entry -> {
-            if (entry.isUser()) {
-                users.add(entry);
-            } else if (entry.isPattern()) {
-                patterns.add(entry);
-            } else if (!add(entry, thoroughly)) {
-                damaged.add(entry.name(), "");
-            }
-        });
+        var head =
+                read(entry -> {
+                    if (entry.isUser()) {
+                        users.rules().put(entry.key(), entry.data());
+                    } else if (entry.isPattern()) {
+                        patterns.add(entry);
+                    } else if (!add(entry, thoroughly)) {
+                        damaged.add(entry.name(), "");
+                    }
+                });
+        access = SavedAccess.read(head);
     }
 
-    private void read(BackupFile.Visitor visitor) throws IOException {
+    private String read(BackupFile.Visitor visitor) throws IOException {
         var total = bytes;
         var done = new AtomicLong();
-        BackupFile.read(
+        return BackupFile.read(
                 file,
                 entry -> {
                     visitor.visit(entry);

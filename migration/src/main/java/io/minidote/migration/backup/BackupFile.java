@@ -155,12 +155,13 @@ public final class BackupFile {
         private final DataOutputStream out;
         private long entries;
 
-        public Writer(Path name, String clock) throws IOException {
+        /// @param head the clock, which is only informative, and the words of [SavedAccess]
+        public Writer(Path name, String head) throws IOException {
             file = new OutputFile(name);
             compressed = new QuickGzip(file);
             out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER));
             out.writeBytes(MAGIC);
-            write(clock);
+            write(head);
         }
 
         public void add(Entry entry) throws IOException {
@@ -196,8 +197,9 @@ public final class BackupFile {
 
     /// Reads a complete backup.
     ///
+    /// @return its head
     /// @throws CommandFailed if the file is incomplete or no backup
-    static void read(Path file, Visitor visitor) throws IOException {
+    static String read(Path file, Visitor visitor) throws IOException {
         try (var in =
                 new DataInputStream(
                         new BufferedInputStream(
@@ -208,7 +210,7 @@ public final class BackupFile {
             if (!magic.equals(MAGIC)) {
                 throw refused(file, "is not a backup that this release knows");
             }
-            var _ = text(in, file); // skips the clock, which is only informative
+            var head = text(in, file);
             var entries = 0L;
             while (in.readByte() == 1) {
                 var bucket = text(in, file);
@@ -220,6 +222,7 @@ public final class BackupFile {
             if (in.readLong() != entries || in.read() >= 0) {
                 throw refused(file, "is damaged: the number of its entries is wrong");
             }
+            return head;
         } catch (EOFException _) {
             throw refused(file, "is cut short");
         } catch (ZipException damaged) {

@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.migration.load.UserList;
 import io.minidote.base.Latin1;
 import io.minidote.client.SlotOwner;
 import io.minidote.shard.Slots;
@@ -47,10 +48,9 @@ final class BackupSelection {
         return first.shard().equals(shard);
     }
 
-    /// Each shard salts passwords differently, so only their number can be compared.
     private static String comparable(BackupFile.Entry entry) {
         return entry.bucket().equals(BackupFile.USERS)
-                ? entry.data().replaceAll("(?<= )#\\S+", "#")
+                ? UserList.comparable(entry.data())
                 : entry.data();
     }
 }

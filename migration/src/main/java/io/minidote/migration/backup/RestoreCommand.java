@@ -1,9 +1,9 @@
 package io.minidote.migration.backup;
 
-import io.minidote.base.Latin1;
+import io.minidote.migration.load.ServerClock;
+import io.minidote.migration.load.Protection;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
-import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
@@ -40,6 +40,9 @@ import picocli.CommandLine.Spec;
             "The file is read to its end before anything is changed, and --flush deletes nothing unless the"
                     + " cluster can take the whole backup. If the work is interrupted, start it again.",
             "",
+            "The users come along if the database has none. Data that needed a login is not restored"
+                    + " where it could be read without one.",
+            "",
             "Examples:",
             "  minidote restore monday.backup",
             "  minidote restore --flush --at 6382 monday.backup",
@@ -64,9 +67,15 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--users",
+            negatable = true,
             description =
-                    "Also restore the users. With --flush, delete the users that the backup lacks.")
-    private boolean users;
+                    "Restore the users, and with --flush delete the others; or leave them (default: restore them if the database has none).")
+    private @Nullable Boolean users;
+
+    @Option(
+            names = Protection.ALLOW_OPEN,
+            description = "Accept that data which needed a login can be read without one.")
+    private boolean allowsOpen;
 
     @Option(
             names = "--moment",
@@ -93,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
             Capacity limits,
             RestorePipeline pipeline,
             RestoredKeys keys,
-            List<List<String>> userRequests) {
+            RestoredUsers users) {
         RestoreFlush deletion(BackupContents backup) {
             return new RestoreFlush(shard.connection(), shard.owner(), limits, backup);
         }
@@ -112,7 +121,12 @@ public final class RestoreCommand implements Callable<Integer> {
         try {
             if (file == null) {
                 BackupCommand.save(
-                        target, oneShard, Optional.ofNullable(moment), users, saved, line.getErr());
+                        target,
+                        oneShard,
+                        Optional.ofNullable(moment),
+                        Boolean.TRUE.equals(users),
+                        saved,
+                        line.getErr());
             } else {
                 try (var in = InputFile.open(file);
                         var out = Files.newOutputStream(saved)) {
@@ -131,14 +145,14 @@ public final class RestoreCommand implements Callable<Integer> {
             list("damaged, or of a later release", backup.damaged);
             return ExitCode.DATA_REFUSED;
         }
-        if (users && backup.users.count() == 0) {
+        if (Boolean.TRUE.equals(users) && backup.users.rules().isEmpty()) {
             throw new CommandFailed(
                     ExitCode.FAILED, path + " has no users: `minidote backup --users` saves them");
         }
         if (check) {
             say(
                     "the backup is intact: %,d keys, %,d users, about %,d bytes of memory",
-                    backup.keys(), backup.users.count(), backup.size.memory());
+                    backup.keys(), backup.users.rules().size(), backup.size.memory());
             if (!flush) {
                 return ExitCode.OK;
             }
@@ -146,9 +160,16 @@ public final class RestoreCommand implements Callable<Integer> {
         try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
             var shares = new ArrayList<Share>();
             for (var shard : shards.all()) {
-                shares.add(share(backup, shard));
+                shares.add(share(shard));
             }
-            return restore(backup, shares);
+            var restoresUsers = planUsers(backup, shares);
+            try {
+                return restore(backup, shares, restoresUsers);
+            } finally {
+                if (!check) {
+                    shares.forEach(share -> share.users().end());
+                }
+            }
         } catch (FileSystemException failed) {
             throw failed;
         } catch (IOException lost) {
@@ -159,7 +180,9 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private Share share(BackupContents backup, Shards.Member shard) throws IOException {
+    private Share share(Shards.Member shard) throws IOException {
+        ServerClock.requireNotAhead(shard.connection(), "the node" + shard.owner().place());
+        var ofShard = new RestoredUsers(shard);
         var limits =
                 flush
                         ? RestoreFlush.askCapacity(shard.connection())
@@ -169,11 +192,37 @@ public final class RestoreCommand implements Callable<Integer> {
                 shard,
                 limits,
                 pipeline,
-                new RestoredKeys(shard.target(), pipeline, limits),
-                users ? backup.users.requests(shard.connection(), flush) : List.of());
+                new RestoredKeys(ofShard::connect, pipeline, limits),
+                ofShard);
     }
 
-    private ExitCode restore(BackupContents backup, List<Share> shares)
+    /// Users that a database has are newer than the saved ones, and stay without `--users`.
+    ///
+    /// @return whether the users are restored
+    private boolean planUsers(BackupContents backup, List<Share> shares) throws IOException {
+        var restores =
+                users != null
+                        ? users
+                        : !backup.users.rules().isEmpty()
+                                && !backup.users.isUntouched()
+                                && shares.stream().allMatch(share -> share.users().areUntouched());
+        if (restores && users == null && backup.access.usersDiffer()) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "nothing was changed: the users differed between the saved shards, and would get rights to other keys. --users restores the first version of each at all shards, and --no-users restores none");
+        }
+        for (var share : shares) {
+            if (restores) {
+                share.users().plan(backup.users, flush);
+            }
+            if (!allowsOpen) {
+                share.users().requireProtection(backup);
+            }
+        }
+        return restores;
+    }
+
+    private ExitCode restore(BackupContents backup, List<Share> shares, boolean restoresUsers)
             throws IOException, InterruptedException {
         if (flush) {
             var sizes = backup.sizes(shares.stream().map(share -> share.shard().owner()).toList());
@@ -184,7 +233,10 @@ public final class RestoreCommand implements Callable<Integer> {
                 say("the cluster can take it");
                 return ExitCode.OK;
             }
-            for (var share : shares) {
+        }
+        for (var share : shares) {
+            share.users().protect(backup.access.protection());
+            if (flush) {
                 share.deletion(backup).delete(share.pipeline());
             }
         }
@@ -199,19 +251,13 @@ public final class RestoreCommand implements Callable<Integer> {
         list("not restored", unrestored);
         var hasPatterns = restorePatterns(backup.patterns, shares);
         for (var share : shares) {
-            for (var request : share.userRequests()) {
-                if (share.shard().connection().call(request) instanceof Reply.Failure(var error)) {
-                    throw new CommandFailed(
-                            ExitCode.FAILED,
-                            "the restore of the users has stopped at %s: %s"
-                                    .formatted(Latin1.bytes(request.get(2)).text(), error));
-                }
-            }
+            share.users().restore();
         }
-        if (users) {
-            say("restored %,d users", backup.users.count());
-        } else if (backup.users.count() > 0) {
-            say("the backup also has %,d users, which --users restores", backup.users.count());
+        var count = backup.users.rules().size();
+        if (restoresUsers) {
+            say("restored %,d users", count);
+        } else if (count > 0) {
+            say("the backup also has %,d users, which --users restores", count);
         }
         return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
                 ? ExitCode.OK

@@ -1,7 +1,7 @@
 package io.minidote.migration.backup;
 
+import java.util.function.Supplier;
 import io.minidote.client.RespConnection;
-import io.minidote.client.Target;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.migration.load.Capacity;
@@ -12,15 +12,15 @@ import java.util.List;
 /// Turns the entries of a backup into requests that stay within the limits of a cluster.
 final class RestoredKeys implements AutoCloseable {
 
-    private final Target target;
+    private final Supplier<RespConnection> connect;
     private final RestorePipeline pipeline;
     private final Capacity limits;
 
     /// One connection for each of the transactions that are open at the same time.
     private final List<RespConnection> connections = new ArrayList<>();
 
-    RestoredKeys(Target target, RestorePipeline pipeline, Capacity limits) {
-        this.target = target;
+    RestoredKeys(Supplier<RespConnection> connect, RestorePipeline pipeline, Capacity limits) {
+        this.connect = connect;
         this.pipeline = pipeline;
         this.limits = limits;
     }
@@ -74,7 +74,7 @@ final class RestoredKeys implements AutoCloseable {
     /// All transactions begin before the first one commits, so a register keeps all their values.
     private void assignConcurrently(BackupFile.Entry entry, List<Piece> values) throws IOException {
         while (connections.size() < values.size()) {
-            connections.add(target.connect().inBytes().waiting(RespConnection.FOR_EVER));
+            connections.add(connect.get().inBytes().waiting(RespConnection.FOR_EVER));
         }
         pipeline.finish();
         for (var connection : connections.subList(0, values.size())) {

@@ -1,5 +1,6 @@
 package io.minidote.migration.exporting;
 
+import io.minidote.migration.load.Protection;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Shards;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Writes the data that a node has at one moment as an RDB file, which Redis 7.0 or later and"
-                    + " Valkey load. It lists everything that they can't hold. The file has all shards, each read"
+                    + " Valkey load. If they can't hold some data, it lists that, and needs --allow-skipped. The file has all shards, each read"
                     + " at a slightly different moment.",
             "",
             "To move without stopping, let Redis follow a node by REPLICAOF, and then use --switch.",
@@ -72,6 +73,17 @@ public final class ExportCommand implements Callable<Integer> {
                     "With --switch: the Redis ports of all other members. They get the login of the node.")
     private List<String> others = new ArrayList<>();
 
+    @Option(
+            names = "--allow-skipped",
+            description = "Accept that the file or the follower lacks data that it can't hold.")
+    private boolean allowsSkipped;
+
+    @Option(
+            names = Protection.ALLOW_OPEN,
+            description =
+                    "With --switch: accept that the nodes need a login, and the follower needs none.")
+    private boolean allowsOpen;
+
     @Option(names = Shards.ONE_SHARD, description = "Export or switch only the shard of the node.")
     private boolean oneShard;
 
@@ -99,14 +111,17 @@ public final class ExportCommand implements Callable<Integer> {
                             "the node is a shard, so its follower has only a part of the keys; --one-shard switches that part");
                 }
             }
-            try (var back = new SwitchBack()) {
-                var held =
-                        back.run(
-                                target,
-                                others,
-                                password == null
-                                        ? target.atFollower(follower)
-                                        : target.at(follower, password));
+            var redis =
+                    password == null ? target.atFollower(follower) : target.at(follower, password);
+            if (!allowsOpen) {
+                Protection.of(redis)
+                        .require(
+                                Protection.of(target),
+                                follower,
+                                "Give it a password or users first");
+            }
+            try (var back = new SwitchBack(allowsSkipped, spec.commandLine().getErr())) {
+                var held = back.run(target, others, redis);
                 out.println(
                         "%s is the primary now, after %d ms without writes; the nodes answer writes with READONLY"
                                 .formatted(follower, held.toMillis()));
@@ -125,6 +140,13 @@ public final class ExportCommand implements Callable<Integer> {
             var joined = new JoinedRdb(output, server, report, progress);
             for (var shard : shards.all()) {
                 joined.append(shard.connection());
+            }
+            if (joined.omitted > 0 && !allowsSkipped) {
+                // A pipe has got a file without an end, which no server loads.
+                throw new CommandFailed(
+                        ExitCode.FAILED,
+                        "no file was written, because it can't hold the %d listed items; --allow-skipped writes it without them"
+                                .formatted(joined.omitted));
             }
             joined.end();
             output.complete();

@@ -1,5 +1,6 @@
 package io.minidote.migration.exporting;
 
+import java.io.PrintWriter;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.InfoFields;
@@ -18,8 +19,20 @@ final class SwitchBack implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+    /// The wait for a node that reads all its data.
+    private static final Duration SEARCH = Duration.ofSeconds(70);
+
     /// The followed node first, the follower last.
     private final List<RespConnection> connections = new ArrayList<>();
+
+    private final boolean allowsSkipped;
+    private final PrintWriter err;
+
+    /// @param allowsSkipped whether the follower may lack data that it can't hold
+    SwitchBack(boolean allowsSkipped, PrintWriter err) {
+        this.allowsSkipped = allowsSkipped;
+        this.err = err;
+    }
 
     /// @param others the addresses of the other members
     /// @return the time during which no server took writes
@@ -33,6 +46,8 @@ final class SwitchBack implements AutoCloseable {
         try {
             requireAllMembers(nodes);
             catchUp(nodes, redis);
+            requireAllData(nodes.getFirst().waiting(SEARCH), redis);
+            nodes.getFirst().waiting(PATIENCE.multipliedBy(2));
         } catch (IOException failed) {
             throw failure(failed, "nothing was changed");
         }
@@ -42,6 +57,7 @@ final class SwitchBack implements AutoCloseable {
                 call(node, "MINIDOTE.WRITES", "OFF");
             }
             catchUp(nodes, redis);
+            requireAllData(nodes.getFirst(), redis);
             requireAllMembers(nodes); // one may have joined meanwhile
         } catch (IOException failed) {
             throw failure(failed, resume(nodes));
@@ -56,7 +72,36 @@ final class SwitchBack implements AutoCloseable {
                     "the nodes refuse writes. Send REPLICAOF NO ONE to the follower, or"
                             + " MINIDOTE.WRITES ON to each node");
         }
-        return Duration.ofNanos(System.nanoTime() - began);
+        var held = Duration.ofNanos(System.nanoTime() - began);
+        keepPrimary(redis);
+        return held;
+    }
+
+    /// The file of settings may name a primary, as it does after `import --switch`. A restart would
+    /// then make the server a replica again.
+    private void keepPrimary(RespConnection redis) {
+        try {
+            call(redis, "CONFIG", "REWRITE");
+        } catch (IOException failed) {
+            if (!String.valueOf(failed.getMessage()).contains("without a config file")) {
+                err.println(
+                        "remove any replicaof from the settings of the new primary before it restarts: "
+                                + failed.getMessage());
+            }
+        }
+    }
+
+    private void requireAllData(RespConnection followed, RespConnection redis) throws IOException {
+        if (allowsSkipped) {
+            return;
+        }
+        var id = replication(redis).text("master_replid");
+        var omitted = call(followed, "MINIDOTE.OFFSET", id, "OMITTED").texts();
+        if (!omitted.isEmpty()) {
+            omitted.forEach(line -> err.println("left out of " + line));
+            throw new IOException(
+                    "the follower can't hold the listed data, and --allow-skipped switches without it");
+        }
     }
 
     /// A member that continued to take writes would lose them.

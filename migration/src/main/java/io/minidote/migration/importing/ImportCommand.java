@@ -1,5 +1,7 @@
 package io.minidote.migration.importing;
 
+import io.minidote.migration.load.ServerClock;
+import io.minidote.migration.load.Protection;
 import io.minidote.budget.HeapFull;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
@@ -144,6 +146,11 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean allowSkipped;
 
     @Option(
+            names = Protection.ALLOW_OPEN,
+            description = "Accept that the source needs a login, and the cluster needs none.")
+    private boolean allowsOpen;
+
+    @Option(
             names = "--sample",
             paramLabel = "KEYS",
             description =
@@ -159,7 +166,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "For a Minidote source. With --switch: accept that its login fails at the new database. With --abandon: let it take writes, even if the new database may serve.")
+                    "For a Minidote source. With --switch: accept that the new database has another login, or that the users of the old shards differ. With --abandon: let it take writes, even if the new database may serve.")
     private boolean force;
 
     @Override
@@ -265,6 +272,9 @@ public final class ImportCommand implements Callable<Integer> {
                     TargetNode.awaitServing(shard.connection(), progress);
                 }
             }
+            if (!abandon && !dryRun) {
+                requireSafe(sources, shards);
+            }
             var nodes = TargetNode.of(shards);
             var existing =
                     flush
@@ -291,6 +301,24 @@ public final class ImportCommand implements Callable<Integer> {
                                 : new Load(nodes, sources, existing, progress));
             }
             return true;
+        }
+    }
+
+    /// Refuses a database that would drop living keys, or show them to clients without a login.
+    private void requireSafe(Sources sources, Shards shards) {
+        var needed =
+                allowsOpen
+                        ? Protection.OPEN
+                        : sources.servers().stream()
+                                .map(SourceServer::protection)
+                                .reduce(Protection.OPEN, Protection.STRONGER);
+        for (var shard : shards.all()) {
+            var name = "the node" + shard.owner().place();
+            ServerClock.requireNotAhead(shard.connection(), name);
+            if (needed != Protection.OPEN) {
+                Protection.of(shard.target())
+                        .require(needed, name, "Give the nodes a redis.password or users first");
+            }
         }
     }
 

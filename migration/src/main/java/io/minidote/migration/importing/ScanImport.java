@@ -99,8 +99,9 @@ final class ScanImport {
     private void copyLibraries(Position at) throws IOException {
         var reply = SourceServer.callOptional(connection, "FUNCTION", "DUMP");
         if (reply instanceof Reply.Failure(var error)) {
-            destination.progress.note(
-                    "no functions are copied, because the source refused FUNCTION DUMP: %s", error);
+            if (source.info(connection).number("number_of_libraries", 0) > 0) {
+                skip("functions", "the source refused FUNCTION DUMP: " + error, at);
+            }
             return;
         }
         RedisPayload.readLibraries(Latin1.bytes(reply.text()))
@@ -116,7 +117,7 @@ final class ScanImport {
         }
         var list = SourceServer.callOptional(connection, "FT._LIST");
         if (list.failsWith("NOPERM")) {
-            destination.progress.omit("search indexes, because the source refused FT._LIST");
+            skip("search indexes", "the source refused FT._LIST", at);
         }
         for (var name : list instanceof Reply.Many ? list.texts() : List.<String>of()) {
             destination.progress.omit(
@@ -128,13 +129,15 @@ final class ScanImport {
                 Item.index(Latin1.bytes(name), words.stream().map(Latin1::bytes).toList())
                         .forEach(item -> destination.add(item, at));
             } catch (Reply.UnexpectedReply _) {
-                destination.add(
-                        Item.skipped(
-                                0,
-                                Latin1.bytes(name),
-                                "FT.INFO does not show the definition of this search index; repeat its FT.CREATE"),
+                skip(
+                        name,
+                        "FT.INFO does not show the definition of this search index; repeat its FT.CREATE",
                         at);
             }
         }
+    }
+
+    private void skip(String name, String why, Position at) {
+        destination.add(Item.skipped(0, Latin1.bytes(name), why), at);
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.migration.importing;
 
+import io.minidote.migration.load.Protection;
 import io.minidote.client.ConnectionFailure;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
@@ -50,6 +51,14 @@ record SourceServer(
         } catch (IOException | RuntimeException failed) {
             connection.close();
             throw failed;
+        }
+    }
+
+    Protection protection() {
+        try (var connection = RespConnection.open(host, port, PATIENCE, tls, checksName)) {
+            return Protection.of(connection);
+        } catch (IOException lost) {
+            throw unreachable(lost);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.migration.importing;
 
+import java.util.TreeSet;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
@@ -106,6 +107,7 @@ final class Switchover {
     }
 
     private void run() throws InterruptedException {
+        noteMissingUsers();
         awaitSmallLag();
         // A source that is read-only was compared by an interrupted switch.
         if (!primaries.getFirst().replication().text("master_port").equals("0")) {
@@ -128,6 +130,7 @@ final class Switchover {
             awaitMembers(deadline);
             makeReadOnly(deadline);
             nodes.forEach(TargetNode::endImport);
+            awaitWritableMembers();
             isPublished = publish(options.publish());
         } finally {
             for (var primary : primaries) {
@@ -142,6 +145,11 @@ final class Switchover {
                 sources.isCluster()
                         ? "the primaries of the source refuse writes"
                         : sources.servers().getFirst() + " is read-only");
+        primaries.forEach(this::keepReadOnly);
+        if (sources.isCluster()) {
+            progress.note(
+                    "the switch can't ensure that a replica of the source refuses writes after a failover: stop the source");
+        }
         if (!isPublished) {
             throw new ImportFailed(
                     "the switch is done, but the command of --publish failed: direct the clients to the cluster");
@@ -158,6 +166,45 @@ final class Switchover {
                         type);
             }
         }
+    }
+
+    /// An import copies no users.
+    private void noteMissingUsers() {
+        for (var node : nodes) {
+            var missing = new TreeSet<String>();
+            for (var primary : primaries) {
+                try {
+                    missing.addAll(primary.call("ACL", "USERS").texts());
+                } catch (ImportFailed _) {
+                    // The importer needs no right to them.
+                }
+            }
+            node.call("ACL", "USERS").texts().forEach(missing::remove);
+            if (!missing.isEmpty()) {
+                progress.note(
+                        "the node%s lacks these users of the source: %s",
+                        node.shard().place(), String.join(", ", missing));
+            }
+        }
+    }
+
+    /// A member refuses the writes of clients until it has the end of the import.
+    private void awaitWritableMembers() {
+        try {
+            awaitMembers(
+                    System.nanoTime() + Math.min(options.pause().toNanos(), RESERVE.toNanos()));
+        } catch (ImportFailed _) {
+            progress.note("some members take writes only when they have caught up");
+        }
+    }
+
+    /// Stores the new role in the source's file of settings.
+    private void keepReadOnly(Primary primary) {
+        attempt(
+                primary,
+                "the switch can't ensure that the source refuses writes after a restart, so keep clients away from it",
+                "CONFIG",
+                "REWRITE");
     }
 
     /// Sends a request whose failure must not keep it from the other primaries.

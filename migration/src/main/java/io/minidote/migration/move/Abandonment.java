@@ -1,5 +1,6 @@
 package io.minidote.migration.move;
 
+import io.minidote.client.ExitCode;
 import io.minidote.client.CommandFailed;
 import io.minidote.state.Move;
 import io.minidote.state.MoveFact.Phase;
@@ -28,7 +29,10 @@ record Abandonment(Access source, boolean force) {
         }
         try (var pair = Pair.find(source, target)) {
             if (pair.hasArrived() || pair.hasMoved()) {
-                throw new Stopped("the new database serves already");
+                throw new Stopped(
+                        filling(pair.to()).size() == 0
+                                ? "the new database serves already"
+                                : "the switch has happened, and --switch gives its data to the shards that lack it");
             }
             if (!pair.to().states().getFirst().text("id").equals(pair.id())) {
                 return "these databases have no unfinished move";
@@ -41,16 +45,43 @@ record Abandonment(Access source, boolean force) {
     /// takes part in no move.
     Optional<String> runAlone() throws Stopped {
         try (var to = Database.find(source, "new")) {
+            var filling = filling(to);
+            if (filling.size() > 0
+                    && to.states().stream().anyMatch(state -> state.phase() == Phase.ARRIVED)) {
+                return Optional.of(serveRest(filling));
+            }
             var first = to.states().getFirst();
             if (first.phase() != Phase.FILLING && first.phase() != Phase.SEALED) {
                 return release(List.of());
             }
-            var id = first.text("id");
-            var attempt = Pair.claim(to, Pair.highest(to) + 1, id, new Deadline("", PATIENCE));
-            to.step(Phase.CANCELLED, attempt, id, List.of());
+            cancel(to);
             return Optional.of(
                     "the move to this database is abandoned; if the old one holds its writes, repeat the command with it as SOURCE");
         }
+    }
+
+    /// The shards that wait for a switch.
+    private static Database filling(Database to) throws Stopped {
+        var states = to.states();
+        return to.only(i -> List.of(Phase.FILLING, Phase.SEALED).contains(states.get(i).phase()));
+    }
+
+    /// Lets shards serve that have missed the switch of the others.
+    private String serveRest(Database filling) throws Stopped {
+        if (!force) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "the other shards serve, but %s may lack data. Repeat minidote import --switch, which copies it from the old database. If that is lost for good, --force lets them serve what they have"
+                            .formatted(filling.members()));
+        }
+        cancel(filling);
+        return "all shards serve, but %s may lack data".formatted(filling.members());
+    }
+
+    private static void cancel(Database to) throws Stopped {
+        var id = to.states().getFirst().text("id");
+        var attempt = Pair.claim(to, Pair.highest(to) + 1, id, new Deadline("", PATIENCE));
+        to.step(Phase.CANCELLED, attempt, id, List.of());
     }
 
     /// Ends the hold of an interrupted switch. Empty if there is none.

@@ -39,6 +39,10 @@ final class Carrier {
 
     private final Database from;
     private final Database to;
+
+    /// All new shards, in the order of the loads of a batch.
+    private final List<Shard> shards;
+
     private final String id;
     private final Consumer<String> note;
     private final List<Lane> lanes;
@@ -48,14 +52,20 @@ final class Carrier {
     private final long most;
     private long sentBytes;
 
-    Carrier(Database from, Database to, String id, Consumer<String> note) throws Stopped {
-        this.from = from;
+    Carrier(Pair pair, Consumer<String> note) throws Stopped {
+        this(pair, pair.to(), note);
+    }
+
+    /// @param to the new shards that get their data
+    Carrier(Pair pair, Database to, Consumer<String> note) throws Stopped {
+        from = pair.from();
         this.to = to;
-        this.id = id;
+        id = pair.id();
+        shards = pair.to().shards();
         this.note = note;
         lanes = from.members().stream().map(_ -> new Lane()).toList();
         lastSlots =
-                to.shards().stream()
+                shards.stream()
                         .map(Shard::last)
                         .map(String::valueOf)
                         .collect(Collectors.joining(","));
@@ -99,11 +109,12 @@ final class Carrier {
             receive(lane, from.members().get(i));
             var loads = lane.last.texts("loads");
             var number = Long.toString(lane.last.number("number"));
-            for (var j = 0; j < loads.size(); j++) {
+            for (var j = 0; !loads.isEmpty() && j < to.size(); j++) {
+                var load = loads.get(shards.indexOf(to.shards().get(j)));
                 var words =
                         List.of(Member.MOVE, "APPLY", id, Integer.toString(i), lane.feed, number);
-                to.members().get(j).send(capacity.withData(words, loads.get(j)));
-                sentBytes += loads.get(j).length();
+                to.members().get(j).send(capacity.withData(words, load));
+                sentBytes += load.length();
             }
             if (!loads.isEmpty()) {
                 loaded.add(lane);

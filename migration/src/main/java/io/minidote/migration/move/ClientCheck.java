@@ -1,5 +1,8 @@
 package io.minidote.migration.move;
 
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.UserList;
+import java.util.List;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.Reply;
 import java.io.IOException;
@@ -9,8 +12,19 @@ record ClientCheck(Access source, Pair pair) {
 
     /// The users of the old database must have arrived.
     ///
-    /// @throws Stopped if the switch would lock such a client out
+    /// @throws Stopped if the switch would lock such a client out, or let others in
     void run() throws Stopped {
+        var differing =
+                UserList.differing(
+                        pair.from().call(List.of("ACL", "LIST")).stream()
+                                .map(UserList::of)
+                                .toList());
+        if (!differing.isEmpty()) {
+            throw new Stopped(
+                    "the users %s differ between the old shards, and would get rights to other keys. Make them equal, or add --force to take the first version of each"
+                            .formatted(differing));
+        }
+        var needsLogin = needsLogin(source);
         var needsCluster = hasClusterMode(source);
         var states = pair.to().states();
         for (var i = 0; i < states.size(); i++) {
@@ -20,6 +34,11 @@ record ClientCheck(Access source, Pair pair) {
                 throw refusal(
                         shard.address(),
                         "the address leads to another database. Check shard.map and the load balancer");
+            }
+            if (needsLogin && !needsLogin(client)) {
+                throw new Stopped(
+                        "the old database needs a login, but %s needs none. Give the new nodes a redis.password, or add --force"
+                                .formatted(shard.address()));
             }
             if (needsCluster && !hasClusterMode(client)) {
                 throw refusal(
@@ -44,11 +63,23 @@ record ClientCheck(Access source, Pair pair) {
         try (var connection = access.connect()) {
             return !(connection.call("CLUSTER", "MYID") instanceof Reply.Failure);
         } catch (IOException failed) {
-            throw new Stopped(
-                    Stopped.Cause.LOST,
-                    "the connection to %s:%d failed: %s"
-                            .formatted(access.host(), access.port(), failed.getMessage()));
+            throw lost(access, failed);
         }
+    }
+
+    private static boolean needsLogin(Access access) throws Stopped {
+        try (var connection = access.connect()) {
+            return Protection.of(connection) == Protection.LOGIN;
+        } catch (IOException failed) {
+            throw lost(access, failed);
+        }
+    }
+
+    private static Stopped lost(Access access, IOException failed) {
+        return new Stopped(
+                Stopped.Cause.LOST,
+                "the connection to %s:%d failed: %s"
+                        .formatted(access.host(), access.port(), failed.getMessage()));
     }
 
     private static Stopped refusal(String address, String why) {

@@ -87,7 +87,7 @@ final class Following {
 
     /// Ends only by an exception.
     private void follow() throws Stopped, InterruptedException {
-        var carrier = new Carrier(pair.from(), pair.to(), pair.id(), note);
+        var carrier = new Carrier(pair, note);
         var caughtUp = System.nanoTime();
         var report = new Deadline("", Duration.ZERO);
         while (true) {

@@ -1,5 +1,9 @@
 package io.minidote.migration.move;
 
+import io.minidote.migration.load.ServerClock;
+import java.util.ArrayList;
+import java.time.Instant;
+import java.time.Duration;
 import io.minidote.base.Fingerprint;
 import io.minidote.state.MoveFact.Phase;
 import java.util.HexFormat;
@@ -15,6 +19,9 @@ import java.util.stream.Stream;
 ///
 /// @param id follows from the identities of all clusters, so the same command finds the same move
 record Pair(Database from, Database to, String id) implements AutoCloseable {
+
+    /// The largest difference between the clocks of an old and a new shard at the switch.
+    private static final Duration SKEW = Duration.ofSeconds(5);
 
     static Pair find(Access source, Access target) throws Stopped {
         try (var from = Database.find(source, "old");
@@ -101,6 +108,36 @@ record Pair(Database from, Database to, String id) implements AutoCloseable {
                                 + " has keys, functions or another move: --follow --flush deletes them");
             }
         }
+    }
+
+    /// An old shard whose clock is ahead hides living keys from the move, and a new one would
+    /// remove them after the switch.
+    void requireEqualClocks() throws Stopped {
+        var asked = Instant.now();
+        var members = members();
+        var clocks = new ArrayList<ServerClock>();
+        for (var database : List.of(from, to)) {
+            database.call(List.of("TIME")).forEach(time -> clocks.add(ServerClock.of(asked, time)));
+        }
+        for (var i = 0; i < clocks.size(); i++) {
+            var name = members.get(i).toString();
+            var fault = clocks.get(i).fault(name);
+            for (var j = 0; fault.isEmpty() && j < clocks.size(); j++) {
+                if (i < from.size() != j < from.size()) {
+                    fault =
+                            clocks.get(i)
+                                    .fault(name, clocks.get(j), members.get(j).toString(), SKEW);
+                }
+            }
+            if (fault.isPresent()) {
+                throw new Stopped(fault.get());
+            }
+        }
+    }
+
+    /// The words of [Phase#ARRIVED].
+    List<String> formerNames() throws Stopped {
+        return from.states().stream().flatMap(it -> it.texts("names").stream()).toList();
     }
 
     private static Stopped inOtherMove(Member member, Fields state) {

@@ -33,15 +33,19 @@ final class Switch {
     /// @return the result in words
     /// @throws Stopped if no write was held
     String run(String command) throws Stopped {
+        var isRefilled = new Refill(pair, note).run();
         if (pair.hasMoved()) {
-            return "the database has moved already";
+            return isRefilled
+                    ? "the restored shards serve again, with their data and users as of the switch"
+                    : "the database has moved already";
         }
         if (pair.hasArrived()) {
-            attempt = pair.to().states().getFirst().number("attempt");
+            attempt = pair.from().states().getFirst().number("attempt");
             finish(command);
             return "the interrupted switch is finished";
         }
         pair.check(false);
+        pair.requireEqualClocks();
         var carrier = prepare();
         note.accept("clients will be sent to " + String.join(", ", pair.to().addresses()));
         note.accept("holding the writes; after an interruption, run: " + command);
@@ -63,7 +67,7 @@ final class Switch {
     private Carrier prepare() throws Stopped {
         var timeout = new Deadline("--timeout", options.timeout());
         begin(timeout);
-        var carrier = new Carrier(pair.from(), pair.to(), id, note);
+        var carrier = new Carrier(pair, note);
         carrier.complete(timeout);
         carrier.carryPatterns(timeout);
         carrier.carryShared();
@@ -103,6 +107,7 @@ final class Switch {
         do {
             carrier.complete(pause);
         } while (carrier.staleKeys() > 0);
+        pair.requireEqualClocks();
         carrier.carryPatterns(pause);
         carrier.carryShared();
         pair.to().step(Phase.SEALED, attempt, id, carrier.feeds());
@@ -145,7 +150,7 @@ final class Switch {
         var from = pair.from();
         var to = pair.to();
         try {
-            var names = from.states().stream().flatMap(it -> it.texts("names").stream()).toList();
+            var names = pair.formerNames();
             advance(to.part(0, 1), Phase.ARRIVED, names);
             advance(to, Phase.ARRIVED, names);
             awaitMembers(to, Phase.ARRIVED, "serves");
