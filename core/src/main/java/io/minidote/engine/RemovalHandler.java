@@ -242,8 +242,8 @@ final class RemovalHandler {
             accusations.note(envelope.from(), FORGOTTEN);
             return;
         }
-        if (!bothSides
-                || isOutnumberedBy(remaining.size())
+        // A hub accuses an edge that is its member only after it has compared the sides.
+if (!bothSides || context.settings.isEdge() && named.contains(context.self) || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
                 removalWait.startOverWhenDue(
@@ -260,8 +260,14 @@ final class RemovalHandler {
     ///
     /// Example: b forgets a and c by force, and an edge delivers that. a and c have forgotten b,
     /// and wait for the edge's report. The edge ignores them, so it has to start over as b does.
-    private void answerEdge(ReplicaId edge, SortedSet<ReplicaId> theirHubs) {
-        var membership = context.membership();
+///
+/// The edge may name a hub of this side, too. A hub has chosen this side if it has reported on one
+/// of the others.
+private void answerEdge(ReplicaId edge, SortedSet<ReplicaId> named) { var membership = context.membership();
+var theirHubs = new TreeSet<>(named);
+membership.leaving().forEach((leaver, reports) -> {
+   if (named.contains(leaver)) { theirHubs.removeIf(hub -> membership.remains(hub) && reports.containsKey(hub)); }
+});
         if (!context.settings.isEdge()
                 && theirHubs.stream().allMatch(membership::isForgotten)
                 && RemovalDecision.givesWay(theirHubs, membership.hubs())) {
