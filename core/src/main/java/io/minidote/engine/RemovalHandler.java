@@ -243,7 +243,9 @@ final class RemovalHandler {
             return;
         }
         // A hub accuses an edge that is its member only after it has compared the sides.
-if (!bothSides || context.settings.isEdge() && named.contains(context.self) || isOutnumberedBy(remaining.size())
+        if (!bothSides
+                || context.settings.isEdge() && named.contains(context.self)
+                || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
                 removalWait.startOverWhenDue(
@@ -260,14 +262,20 @@ if (!bothSides || context.settings.isEdge() && named.contains(context.self) || i
     ///
     /// Example: b forgets a and c by force, and an edge delivers that. a and c have forgotten b,
     /// and wait for the edge's report. The edge ignores them, so it has to start over as b does.
-///
-/// The edge may name a hub of this side, too. A hub has chosen this side if it has reported on one
-/// of the others.
-private void answerEdge(ReplicaId edge, SortedSet<ReplicaId> named) { var membership = context.membership();
-var theirHubs = new TreeSet<>(named);
-membership.leaving().forEach((leaver, reports) -> {
-   if (named.contains(leaver)) { theirHubs.removeIf(hub -> membership.remains(hub) && reports.containsKey(hub)); }
-});
+    ///
+    /// The edge may name a hub of this side, too. A hub has chosen this side if it has reported on
+    /// one of the others.
+    private void answerEdge(ReplicaId edge, SortedSet<ReplicaId> named) {
+        var membership = context.membership();
+        var theirHubs = new TreeSet<>(named);
+        membership
+                .leaving()
+                .forEach((leaver, reports) -> {
+                    if (named.contains(leaver)) {
+                        theirHubs.removeIf(
+                                hub -> membership.remains(hub) && reports.containsKey(hub));
+                    }
+                });
         if (!context.settings.isEdge()
                 && theirHubs.stream().allMatch(membership::isForgotten)
                 && RemovalDecision.givesWay(theirHubs, membership.hubs())) {

@@ -89,26 +89,27 @@ class EdgeRemovalTest extends EdgeScenario {
     }
 
     /// a and c forget each other, and both still count b. But b has followed c.
-@Test
-void edgeOfTheLosingSideStartsOverAlthoughAHubIsOnBothLists() {
-    links.connect("x", "a");
-    links.connect("y", "b");
-    pass(5_000);
-    cluster.cut("a", "b");
-    cluster.cut("a", "c");
-    pass(12_000);
-    a.ask(id -> new Input.Forget(id, "c", true));
-    c.ask(id -> new Input.Forget(id, "a", true));
-    pass(5_000);
-    assertThat(members(x).isForgotten(c.id)).isTrue();
+    @Test
+    void edgeOfTheLosingSideStartsOverAlthoughAHubIsOnBothLists() {
+        links.connect("x", "a");
+        links.connect("y", "b");
+        pass(5_000);
+        cluster.cut("a", "b");
+        cluster.cut("a", "c");
+        pass(12_000);
+        a.ask(id -> new Input.Forget(id, "c", true));
+        c.ask(id -> new Input.Forget(id, "a", true));
+        pass(5_000);
+        assertThat(members(x).isForgotten(c.id)).isTrue();
 
-    links.connect("x", "c");
-    pass(15_000);
-    assertThat(x.startOver).as("the removal of a waits for it").isTrue();
-    assertThat(List.of(b, c, y)).noneMatch(member -> member.startOver);
-}
+        links.connect("x", "c");
+        pass(15_000);
+        assertThat(x.startOver).as("the removal of a waits for it").isTrue();
+        assertThat(List.of(b, c, y)).noneMatch(member -> member.startOver);
+    }
 
-@Test void onlyHubsCountForAMajority() {
+    @Test
+    void onlyHubsCountForAMajority() {
         links.add("z", "", "a");
         links.disconnect("x");
         links.disconnect("z");

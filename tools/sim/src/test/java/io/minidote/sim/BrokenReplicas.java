@@ -23,8 +23,9 @@ final class BrokenReplicas {
 
     static final int SEEDS = 120;
 
-    /// For a fault that seldom shows.
-    static final int MANY_SEEDS = 600;
+    /// The limit of a search. Each change of the replica changes all runs, so it is high enough for
+    /// a fault that shows in one seed of a hundred.
+    static final int MANY_SEEDS = 1_000;
 
     private BrokenReplicas() {}
 
@@ -93,7 +94,7 @@ final class BrokenReplicas {
     /// A search for a seed in which the checker of `promise` notices a broken replica, without the
     /// help of the others.
     static Search checker(String promise) {
-        return new Search(promise, 0, SEEDS, SimulationOptions::of);
+        return new Search(promise, 0, MANY_SEEDS, SimulationOptions::of);
     }
 
     /// @param first tried before the others: the seed that showed the fault last mostly saves the

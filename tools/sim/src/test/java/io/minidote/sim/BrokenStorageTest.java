@@ -38,7 +38,10 @@ class BrokenStorageTest {
 
     @Test
     void aDotThatWasSentIsLostAndGivenOutAgain() {
-        checker("one dot, one payload").from(66).notices(hasty());
+        // Edges sync late.
+        checker("one dot, one payload")
+                .in(DrawnFeaturesTest.with(Feature.EDGES, Feature.CRASHES))
+                .notices(hasty());
     }
 
     /// Takes everything for persisted once it is appended.

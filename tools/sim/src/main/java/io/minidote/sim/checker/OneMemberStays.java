@@ -122,7 +122,9 @@ final class OneMemberStays extends Checker {
     /// Whether a member of an earlier release and another one both wait, or have waited in vain,
     /// for the confirmation of their announcements.
     private boolean isUnconfirmedEarlier() {
-        return earlier.stream().anyMatch(each -> announced.contains(each) && !left.contains(each));
+        return excused(
+                earlier.stream()
+                        .anyMatch(each -> announced.contains(each) && !left.contains(each)));
     }
 
     private void givesUp(ReplicaId at) {

@@ -40,9 +40,10 @@ final class P15Failover extends Checker {
 
         switch (event) {
             case Event.Waited(var wait, var from, var to, var shown)
-                    when remains(from)
-                            && remains(to)
-                            && (wait.equals("drain") || !estimating.contains(to)) ->
+                    when !excused(
+                            !remains(from)
+                                    || !remains(to)
+                                    || !wait.equals("drain") && estimating.contains(to)) ->
                     owed.computeIfAbsent(to, _ -> new TreeMap<>())
                             .merge(wait, shown, VectorClock::join);
             case Event.ReadWithoutClock(var at, var client, var view) ->

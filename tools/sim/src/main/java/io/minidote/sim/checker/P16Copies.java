@@ -25,7 +25,7 @@ final class P16Copies extends Checker {
 
     /// A batch has the clock of its last turn. If that turn has only refusals, it waits for no
     /// copies.
-    private Event.@Nullable Request excused;
+    private Event.@Nullable Request refusedEnd;
 
     P16Copies() {
         super("P16 copies");
@@ -46,8 +46,8 @@ final class P16Copies extends Checker {
             case Event.Persisted(var at, var frame) ->
                     synced(at, frame.first().replica(), frame.last());
 
-            case Event.EndRefused(var request) -> excused = request;
-            case Event.Answered answered when answered.request().equals(excused) -> {}
+            case Event.EndRefused(var request) -> refusedEnd = request;
+            case Event.Answered answered when excused(answered.request().equals(refusedEnd)) -> {}
             case Event.Answered(var at, var request, Response.Updated(var clock, var result), _)
                     when !request.marks().isEmpty()
                             || request.id().isPresent()

@@ -150,7 +150,9 @@ final class RemovalsEnd extends Checker {
                                 && cut.known().isOrWasEdge(cut.of())
                                 && !cut.excused().contains(member))) {
             require(
-                    view.membership().members().stream().anyMatch(other -> raisesCut(cut, other)),
+                    excused(
+                            view.membership().members().stream()
+                                    .anyMatch(other -> raisesCut(cut, other))),
                     "%s has %d events of %s, which was retired after %d",
                     member,
                     count,

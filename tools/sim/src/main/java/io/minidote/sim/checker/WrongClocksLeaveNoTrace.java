@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.sim.time.DriftingClock;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.state.StrongFact;
@@ -24,7 +25,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
 
     private final Set<String> begunWrong = new TreeSet<>();
 
-    private Instant now = Instant.EPOCH;
+    private Instant now = DriftingClock.BEGINNING;
 
     /// Whether a replica may have the time of a wrong clock.
     private boolean isWrong;
