@@ -534,6 +534,11 @@ public final class Replica {
         }
     }
 
+    /// The stage of its life, in words.
+    public String progress() {
+        return failover.progress();
+    }
+
     /// Whether clients are served.
     public boolean serves() {
         return context.may(Work.SERVE);
@@ -889,7 +894,7 @@ public final class Replica {
                         context.donor.bytes(),
                         context.stateFetcher.failures(),
                         context.stateFetcher.failure(),
-                        lacksDiskForState()),
+                        context.stateFetcher.refusal()),
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 context.copies.status(),

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.state.MemoryLimit;
 import java.util.function.LongPredicate;
 
@@ -45,6 +46,11 @@ public final class MergeRefused extends RuntimeException {
 
     public Kind kind() {
         return kind;
+    }
+
+    /// The kind, as the replica is told it.
+    public Cause reason() {
+        return kind == Kind.INPUT ? Cause.DAMAGE : Cause.MEMORY;
     }
 
     public String why() {

@@ -2,8 +2,8 @@ package io.minidote.life;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import java.util.Optional;
-import java.util.OptionalLong;
+import io.minidote.replica.Action;
+import io.minidote.replica.Faults;
 
 /// The end of one incarnation of a node. An ended replica issues no more events.
 public sealed interface Ending {
@@ -19,7 +19,7 @@ public sealed interface Ending {
         }
     }
 
-    /// The replica hands its updates over before a merge in place.
+    /// The replica hands its updates over. A [Merge] follows.
     record Paused(ReplicaId donor) implements Ending {
         @Override
         public String progress() {
@@ -27,21 +27,48 @@ public sealed interface Ending {
         }
     }
 
+    /// The node merges a received state from files, and continues as the same replica.
+    record Merge(Action.MergeInPlace action) implements Ending {
+        @Override
+        public String progress() {
+            return new Paused(action.plan().donor()).progress();
+        }
+    }
+
+    /// An ending after which the node closes its log, and reads its data directory again.
+    sealed interface Reload extends Ending {}
+
     /// The node keeps its data, and continues as a new replica.
-    record Renewal(String why) implements Ending {
+    record Renewal(String why) implements Reload {
         @Override
         public String progress() {
             return "starting again as a new replica";
         }
     }
 
-    /// The node archives its data, and joins as a new replica. The components are those of
-    /// [io.minidote.replica.Action.StartOver].
-    record StartOver(String why, OptionalLong common, Optional<VectorClock> writes)
-            implements Ending {
+    /// The node archives its data, and joins as a new replica.
+    record StartOver(Action.StartOver action) implements Reload {
         @Override
         public String progress() {
-            return "starting over as a new replica: " + why;
+            return "starting over as a new replica: " + action.why();
+        }
+    }
+
+    /// The disk had no room for a merged state, so that merge has not happened.
+    ///
+    /// @param merged the clock of that state
+    record NoRoom(VectorClock merged) implements Reload {
+        @Override
+        public String progress() {
+            return "starting again: the disk has no room for the state of another node";
+        }
+    }
+
+    /// The update of a peer has thrown, and may have left the working state half changed.
+    record FailedUpdate(Faults.Held held, String why) implements Reload {
+        @Override
+        public String progress() {
+            return "reading the data again: " + why;
         }
     }
 }

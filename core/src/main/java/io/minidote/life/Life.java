@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///                        └─────────┘ cancelLeave
 /// ```
 ///
-/// The other endings can come in any stage. The node then continues with another `Replica`.
+/// The other endings can come in any stage. The [NodeLife] then continues with another replica.
 public final class Life {
 
     private enum CatchUp {
@@ -209,7 +209,8 @@ public final class Life {
     /// @param common the number of own events that this replica shares with the members
     public void startOver(String why, OptionalLong common) {
         var writes = context.ownWrites().filter(_ -> common.isEmpty());
-        end(new Ending.StartOver(why, common, writes), new Action.StartOver(why, common, writes));
+        var action = new Action.StartOver(why, common, writes);
+        end(new Ending.StartOver(action), action);
     }
 
     /// Ends this replica for a merge in place.

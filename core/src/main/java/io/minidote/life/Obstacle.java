@@ -51,6 +51,7 @@ public enum Obstacle {
     /// The node has reported a trouble for which clients should prefer another one.
     TROUBLED;
 
+    @SuppressWarnings("EnumOrdinal") // the bits are neither stored nor sent
     int bit() {
         return 1 << ordinal();
     }

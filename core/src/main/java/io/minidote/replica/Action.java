@@ -133,17 +133,20 @@ public sealed interface Action {
     /// Discards the content of all [Draft]s so far.
     record DropDraft() implements Action {}
 
+    /// Ends the node's incarnation, after the other actions of the turn.
+    sealed interface End extends Action {}
+
     /// Drops this replica with its data, merges the received state from files, and continues as the
     /// same replica. All its appends are persisted. The first step afterwards gets
     /// [Input.MergedInPlace] or [Input.NotMerged].
-    record MergeInPlace(SavedState own, MergePlan plan) implements Action {}
+    record MergeInPlace(SavedState own, MergePlan plan) implements End {}
 
     /// Logs a message for the operator.
     record Note(String text) implements Action {}
 
     /// Continues as a new replica on the same data: this replica's next dots may already name other
     /// events.
-    record Renew(String why) implements Action {}
+    record Renew(String why) implements End {}
 
     /// Archives the data, and continues as a new replica without data: the cluster has forgotten
     /// this replica, or has other events under its dots.
@@ -153,7 +156,7 @@ public sealed interface Action {
     /// @param writes the events with the writes of this node's clients; empty if no clock can name
     ///   them, as after a fork
     record StartOver(String why, OptionalLong common, Optional<VectorClock> writes)
-            implements Action {}
+            implements End {}
 
     /// An action about clients that change nodes.
     sealed interface OfFailover extends Action {}
@@ -161,13 +164,8 @@ public sealed interface Action {
     /// Sets the waits of clients. Comes after each change, and after [Input.Stalled].
     ///
     /// @param hasBarrier whether a new connection has to ask for an [Input.Barrier]
-    /// @param isCatchingUp whether the view may be far behind, after a start or a freeze
     /// @param isBehind whether clients are served during a long catch-up that still advances
-    record Admit(boolean hasBarrier, boolean isCatchingUp, boolean isBehind) implements OfFailover {
-        public Admit(boolean hasBarrier, boolean isCatchingUp) {
-            this(hasBarrier, isCatchingUp, false);
-        }
-    }
+    record Admit(boolean hasBarrier, boolean isBehind) implements OfFailover {}
 
     /// The node is not ready, because it was forgotten; or it is ready again. Comes after each
     /// change.

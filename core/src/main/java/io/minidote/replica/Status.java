@@ -113,7 +113,7 @@ public record Status(
     /// @param given number of complete states sent
     /// @param failures number of transfers to this replica that have ended early
     /// @param failure the reason for the latest of them
-    /// @param lacksDisk whether a needed state waits for room on the disk
+    /// @param refusal the cause for which a needed state was refused, while that is in force
     public record States(
             Optional<Transfer> fetching,
             List<Transfer> giving,
@@ -123,9 +123,19 @@ public record Status(
             long bytesGiven,
             long failures,
             Optional<String> failure,
-            boolean lacksDisk) {
+            Optional<Input.FetchFailed.Cause> refusal) {
         public States {
             giving = List.copyOf(giving);
+        }
+
+        /// Whether a needed state waits for room on the disk.
+        public boolean lacksDisk() {
+            return refusal.equals(Optional.of(Input.FetchFailed.Cause.DISK_FULL));
+        }
+
+        /// The announced size of the state that is being fetched; 0 if it is unknown.
+        public long bytesDue() {
+            return fetching.map(Transfer::total).orElse(0L);
         }
 
         /// Whether there is a transfer that is not interrupted.

@@ -138,6 +138,11 @@ public final class StateFetcher {
         return refusal.isPresent() && refusal.get().cause == cause;
     }
 
+    /// The cause for which the last state did not fit, while that state is still needed.
+    public Optional<Cause> refusal() {
+        return refusal.map(Misfit::cause);
+    }
+
     /// Whether a state is being fetched or merged. An interrupted transfer does not count.
     public boolean isBusy() {
         return current != null && !current.isInterrupted();

@@ -13,15 +13,20 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.PeerCodec;
 import io.minidote.codec.SavedCodec;
+import io.minidote.comparison.ComparisonSettings;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.execution.InPlaceMerge;
 import io.minidote.execution.MergeRefused;
+import io.minidote.life.NodeLife;
+import io.minidote.life.Start;
+import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
@@ -186,7 +191,29 @@ final class Cluster {
             restartAs(id);
         }
 
-        void restartAs(ReplicaId id) {
+        /// Restarts with the first step of a node that has a link.
+        void restartAsNode() {
+            recover(id);
+            var link =
+                    new Start.Linked(
+                            Duration.ofSeconds(3), Optional.empty(), ComparisonSettings.ON_REQUEST);
+            var start =
+                    new Start(
+                            room,
+                            new Input.Tick(now, now.plus(ahead)),
+                            true,
+                            Duration.ofSeconds(5),
+                            List.of(),
+                            CopyRule.LOCAL,
+                            Bans.NONE,
+                            List.of(),
+                            Optional.empty(),
+                            Optional.of(link));
+            carryOut(replica.step(new NodeLife().start(start)));
+            persist();
+        }
+
+        private void recover(ReplicaId id) {
             if (!id.equals(this.id)) {
                 transfers.drop();
             }
@@ -207,6 +234,10 @@ final class Cluster {
             renew = false;
             synced = appended();
             told = synced;
+        }
+
+        void restartAs(ReplicaId id) {
+            recover(id);
             var first = new ArrayList<>(atStart);
             first.add(new Input.ReportsFound(reports));
             timeFloor.map(Input.TimeFloorFound::new).ifPresent(first::add);

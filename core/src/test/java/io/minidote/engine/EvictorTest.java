@@ -93,6 +93,25 @@ class EvictorTest {
         assertThat(memory(a).used()).isBetween(MAX / 10, MAX);
     }
 
+    /// The data may be a copy, whose next dots name other events already.
+    @Test
+    void aFullNodeEvictsNothingBeforeItsIdentityIsChecked() {
+        start(EvictionPolicy.ALLKEYS_RANDOM);
+        fill(a, "0", 0, 150, FOR_EVER);
+        cluster.settle();
+        cluster.cutOff("a");
+        cluster.memory.put("a", new MemoryLimit(MAX / 2, MAX));
+        var logged = a.log.size();
+
+        a.restartAsNode();
+        assertThat(a.log).hasSize(logged);
+
+        for (var i = 0; i < 40; i++) {
+            cluster.pass(100);
+        }
+        assertThat(a.view.objects().weight()).isLessThanOrEqualTo(MAX / 2);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void cachesThatWereFilledApartConverge(boolean byStateTransfer) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Asked;
+import io.minidote.life.Work;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
@@ -328,10 +329,10 @@ class FailoverTest extends RemovalScenario {
             pass(500);
         }
         assertThat(a.replica.isReadable()).isTrue();
+        assertThat(a.replica.permits().allow(Work.READ)).isTrue();
         assertThat(actions(a, Action.Admit.class))
-                .filteredOn(it -> !it.isCatchingUp())
-                .isNotEmpty()
-                .allMatch(it -> it.isBehind() == isDefault);
+                .extracting(Action.Admit::isBehind)
+                .isEqualTo(isDefault ? List.of(false, true) : List.of(false));
 
         if (completes) {
             cluster.fate = List::of;

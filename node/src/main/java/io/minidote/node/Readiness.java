@@ -172,9 +172,7 @@ public final class Readiness {
         if (status == null || status.states().fetching().isPresent() || node.memory.isMerging()) {
             return MemoryAdvice.Lack.FETCHING;
         }
-        // The progress quotes the latest failure only while that is a refusal in force.
-        var isRefused = status.states().failure().filter(status.progress()::contains).isPresent();
-        return isRefused && !status.states().lacksDisk()
+        return status.states().refusal().isPresent() && !status.states().lacksDisk()
                 ? MemoryAdvice.Lack.REFUSED
                 : MemoryAdvice.Lack.WAITING;
     }

@@ -3,6 +3,8 @@ package io.minidote.runtime;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.life.Obstacle;
+import io.minidote.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Failover;
@@ -57,9 +59,13 @@ public final class FailoverGate implements Failover {
     private final AtomicLong expiredDrains = new AtomicLong();
     private volatile @Nullable Started started;
     private volatile boolean hasMembers;
+    private volatile Permits permits = Permits.NONE;
     private volatile Action.Admit admit = new Action.Admit(false, false);
     private volatile Action.Returning returning = Action.Returning.READY;
     private volatile StallRecovery recovery = StallRecovery.over(System.nanoTime());
+
+    /// Whether the process was frozen since the step that has given these permits.
+    private volatile boolean wasFrozen;
 
     /// A stall that the replica has not been told.
     private volatile Input.@Nullable Stalled untold;
@@ -99,7 +105,7 @@ public final class FailoverGate implements Failover {
         if (hasMembers) {
             stalls.check(System.nanoTime());
         }
-        return admit.isCatchingUp();
+        return wasFrozen || permits.has(Obstacle.CATCHING_UP);
     }
 
     /// Why the node is not ready after it was forgotten.
@@ -134,9 +140,7 @@ public final class FailoverGate implements Failover {
             isAdmitted.accept(true);
         } else {
             var limit =
-                    admit.isCatchingUp()
-                            ? BARRIER.plus(node.options().failover().catchUp())
-                            : BARRIER;
+                    isCatchingUp() ? BARRIER.plus(node.options().failover().catchUp()) : BARRIER;
             var _ =
                     ask(node, Input.Barrier::new, limit)
                             .thenAccept(response -> {
@@ -284,7 +288,7 @@ public final class FailoverGate implements Failover {
     /// The incarnation has ended. The held clients get LOADING, without a barrier.
     void endMergeHold() {
         if (mergeHold != null) {
-            admit = new Action.Admit(false, admit.isCatchingUp());
+            admit = new Action.Admit(false, false);
             releaseMergeHold();
         }
     }
@@ -356,7 +360,8 @@ public final class FailoverGate implements Failover {
         var before = untold;
         var isFreeze = length.compareTo(FREEZE) > 0 || before != null && before.isFreeze();
         untold = new Input.Stalled(isFreeze);
-        admit = new Action.Admit(true, isFreeze || admit.isCatchingUp(), admit.isBehind());
+        wasFrozen |= isFreeze;
+        admit = new Action.Admit(true, admit.isBehind());
         recovery = recovery.stalled(System.nanoTime(), length, isFreeze);
         epoch.incrementAndGet();
         node.mailbox().nudge();
@@ -368,11 +373,26 @@ public final class FailoverGate implements Failover {
     // --- for the thread that takes a turn
 
     /// An incarnation with a link begins.
-    synchronized Input begin(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {
+    synchronized void begin(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {
         started = new Started(options, mailbox, clock);
-        admit = new Action.Admit(true, true);
+        admit = new Action.Admit(true, false);
         epoch.incrementAndGet();
-        return new Input.CatchUp(options.failover());
+    }
+
+    /// Takes the permits of the replica after a step whose view is published.
+    void follow(Permits latest) {
+        if (latest.equals(permits) && !wasFrozen) {
+            return;
+        }
+        synchronized (this) {
+            permits = latest;
+            if (untold == null) {
+                wasFrozen = false;
+                if (!latest.has(Obstacle.CATCHING_UP)) {
+                    recovery = recovery.caughtUp();
+                }
+            }
+        }
     }
 
     void membersChanged(boolean hasOthers) {
@@ -424,9 +444,6 @@ public final class FailoverGate implements Failover {
     private synchronized void decide(Action.Admit decided) {
         if (untold == null) {
             admit = decided;
-            if (!decided.isCatchingUp()) {
-                recovery = recovery.caughtUp();
-            }
         }
     }
 

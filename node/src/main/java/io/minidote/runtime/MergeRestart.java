@@ -5,8 +5,9 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.execution.InPlaceMerge;
 import io.minidote.execution.MergeRefused;
+import io.minidote.life.Ending;
+import io.minidote.life.NodeLife;
 import io.minidote.memory.ProcessMemory;
-import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.MergePlan;
@@ -19,9 +20,9 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out [Action.MergeInPlace] between two incarnations: drops the data, merges the files,
-/// and begins the next incarnation with the result. If the merge fails, it begins with the node's
-/// own data.
+/// Carries out an [Ending.Merge] between two incarnations: drops the data, merges the files, and
+/// begins the next incarnation with the result. If the merge fails, it begins with the node's own
+/// data.
 final class MergeRestart {
 
     private final Lifecycle node;
@@ -33,13 +34,14 @@ final class MergeRestart {
 
     private final DataRelease release;
 
-    MergeRestart(Lifecycle node, Action.MergeInPlace action) {
+    MergeRestart(Lifecycle node, Ending.Merge ending) {
         this.node = node;
+        var action = ending.action();
         own = action.own();
         plan = action.plan();
         layout = action.own().view().objects().layout();
         release = new DataRelease(node, action.own().view());
-        progress = "merging the state of %s in place".formatted(plan.donor().name());
+        progress = ending.progress();
     }
 
     /// No caller may hold a view or an action of the incarnation.
@@ -56,7 +58,7 @@ final class MergeRestart {
                 return merge();
             } catch (MergeRefused refused) {
                 why = refused.why();
-                cause = refused.kind() == MergeRefused.Kind.INPUT ? Cause.DAMAGE : Cause.MEMORY;
+                cause = refused.reason();
             } catch (NotMerged failed) {
                 why = String.valueOf(failed.getMessage());
                 cause = failed.reason;
@@ -102,7 +104,7 @@ final class MergeRestart {
         }
         node.gateway.shut(progress + ": writing a snapshot");
         if (!node.archive.adopt(ended, result.state(), node.writer.appendedBytes())) {
-            throw new NotMerged(Cause.DISK_FULL, MergeRoom.MISSING);
+            throw new NotMerged(Cause.DISK_FULL, NodeLife.NO_ROOM);
         }
         node.archive.giveUp(); // waits until the earlier snapshots are deleted
         ended.log().close();

@@ -5,10 +5,13 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.reissue.ArchivedWrites;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
-import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.comparison.ComparisonSettings;
 import io.minidote.engine.UpdateFailed;
+import io.minidote.life.Ending;
+import io.minidote.life.NodeLife;
+import io.minidote.life.Permits;
+import io.minidote.life.Start;
+import io.minidote.life.Work;
 import io.minidote.link.LinkStatus;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Action;
@@ -21,7 +24,6 @@ import io.minidote.replica.WatchEvent;
 import io.minidote.state.View;
 import io.minidote.storage.SyncMode;
 import io.minidote.storage.UnsharedUpdates;
-import io.minidote.transfer.StateRetries.DiskAttempt;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;
 import io.minidote.turn.TurnLimit;
@@ -32,9 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// Steps the replica and carries out the actions that it returns.
 ///
@@ -79,7 +79,7 @@ final class Turns {
 
     private volatile boolean isHolding;
 
-    private final MergeRoom mergeRoom = new MergeRoom();
+    private final NodeLife life = new NodeLife();
     private final HoldFile holdFile = new HoldFile();
     final MemoryReporter memory;
     private final LongTurns longTurns = new LongTurns(LOG::warn);
@@ -88,14 +88,6 @@ final class Turns {
     /// The begin of the latest turn, by [System#nanoTime].
     private volatile long turnBegan = System.nanoTime();
 
-    private Optional<String> renewing = Optional.empty();
-    private Optional<Action.StartOver> startingOver = Optional.empty();
-    private Optional<MergeRestart> merging = Optional.empty();
-
-    /// The first inputs of the next incarnation, once this one has ended. Its data is read after
-    /// the turn, when no caller holds the earlier data.
-    private Optional<List<Input>> reloading = Optional.empty();
-
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
 
@@ -103,12 +95,6 @@ final class Turns {
 
     /// The peers whose messages waited in a backlog after the latest turn.
     private List<String> backlogged = List.of();
-
-    /// The updates that have failed in this process, by origin. The next start tries them again.
-    private final Map<ReplicaId, Input.Hold> holds = new TreeMap<>();
-
-    /// Whether the replica has been told that this node is expelled.
-    private boolean toldExpelled;
 
     private boolean toldShort;
 
@@ -142,46 +128,23 @@ final class Turns {
         return turnBegan;
     }
 
-    /// The first step of an incarnation. Room comes first: a lone replica founds at once.
+    /// Takes the first step of an incarnation.
     void begin() throws IOException {
-        begin(List.of());
-    }
-
-    private void begin(List<Input> more) throws IOException {
         node.archive.begin(node.incarnation(), node.writer.appendedBytes());
         sender.dropHeld();
         toldPause = 0;
         toldShort = false;
         toldConnecting = List.of();
-
-        var inputs = new ArrayList<Input>();
-        inputs.add(new Input.Room(node.incarnation().log().room()));
-        inputs.add(clock.tick());
-        inputs.add(new Input.Notify(node.gateway.isNoticing()));
-        inputs.add(new Input.StrongTimeout(node.options.strongTimeout()));
-        inputs.add(new Input.WantRules(node.options.strongKeys()));
-        inputs.add(new Input.RequireCopies(node.options.copies()));
-        inputs.add(new Input.Ban(node.options.bans()));
-        inputs.add(new Input.Expelled(toldExpelled));
-        ReportsWriter.find(node.storage.log()).ifPresent(inputs::add);
-        ReportsWriter.findTimeFloor(node.storage.log()).ifPresent(inputs::add);
         node.failover.perform(Action.Returning.READY, node::tell);
-        archived.addFirst(inputs);
-        holdFile.find(node.storage).ifPresent(inputs::add);
-        node.transfers.find().ifPresent(inputs::add);
-        inputs.addAll(holds.values());
-        inputs.addAll(more);
-        node.gateway.evaluation.ifPresent(inputs::add);
         if (node.link.isPresent()) {
-            inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
-            inputs.add(node.failover.begin(node.options, node.mailbox, node.clock));
-            inputs.add(new Input.Compare(ComparisonSettings.usual(node.options.compareEvery())));
+            node.failover.begin(node.options, node.mailbox, node.clock);
         }
         try {
-            perform(step(inputs));
+            perform(step(life.start(start())));
         } catch (UpdateFailed failed) {
             contain(failed);
-            reloadIfEnded();
+        }
+        if (reloadIfEnded()) {
             return;
         }
         if (node.options.founds()) {
@@ -191,6 +154,31 @@ final class Turns {
                             why -> LOG.warn("the setting found is ignored: {}", why),
                             () -> node.tell(new Input.FoundCluster()));
         }
+    }
+
+    private Start start() throws IOException {
+        var found = new ArrayList<Input>();
+        ReportsWriter.find(node.storage.log()).ifPresent(found::add);
+        ReportsWriter.findTimeFloor(node.storage.log()).ifPresent(found::add);
+        archived.addFirst(found);
+        holdFile.find(node.storage).ifPresent(found::add);
+        node.transfers.find().ifPresent(found::add);
+        var options = node.options;
+        return new Start(
+                node.incarnation().log().room(),
+                clock.tick(),
+                node.gateway.isNoticing(),
+                options.strongTimeout(),
+                options.strongKeys(),
+                options.copies(),
+                options.bans(),
+                found,
+                node.gateway.evaluation,
+                node.link.map(_ ->
+                        new Start.Linked(
+                                IDENTITY_CHECK,
+                                Optional.of(options.failover()),
+                                ComparisonSettings.usual(options.compareEvery()))));
     }
 
     /// Takes a turn with the inputs that wait.
@@ -205,14 +193,12 @@ final class Turns {
                         : MOST_MESSAGE_BYTES;
         takeOrContain(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, bytes)));
         reloadIfEnded();
-        if (merging.isPresent()) { // only here no caller holds any of the data
+        // Only here no caller holds any of the data.
+        var merge = life.takeMerge().map(ending -> new MergeRestart(node, ending));
+        if (merge.isPresent()) {
             statusReader.takeAtOnce(node.incarnation().replica().status());
-            var result = merging.get().run();
-            if (result instanceof Input.NotMerged failed
-                    && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
-                mergeRoom.fail();
-            }
-            beginRecovered(List.of(result));
+            life.merged(merge.get().run());
+            beginAgain();
         }
     }
 
@@ -252,12 +238,9 @@ final class Turns {
             toldShort = !toldShort;
             inputs.add(new Input.ShortOfMemory(toldShort));
         }
-        if (node.link.isPresent() && !node.incarnation().replica().serves()) {
-            inputs.add(new Input.NameInUse(node.link.get().isNameInUse()));
-        }
-        if (node.link.isPresent() && node.link.get().isExpelled() != toldExpelled) {
-            toldExpelled = !toldExpelled;
-            inputs.add(new Input.Expelled(toldExpelled));
+        if (node.link.isPresent()) {
+            var link = node.link.get();
+            life.followLink(permits(), link::isNameInUse, link.isExpelled(), inputs);
         }
         addConnecting(inputs);
         archived.addNews(now, inputs);
@@ -308,14 +291,7 @@ final class Turns {
         memory.afterTurn(finished);
         pacing.count(began, finished, limit.handled);
         longTurns.count(began, stepped, finished, actions);
-        if (reloading.isPresent()) {
-            return;
-        }
-        if (renewing.isPresent()) {
-            renew();
-        } else if (startingOver.isPresent()) {
-            startOver();
-        } else if (merging.isEmpty()) {
+        if (!life.hasEnded()) {
             node.writer.noteStability();
         }
     }
@@ -371,7 +347,7 @@ final class Turns {
     private List<Action> step(List<Input> inputs, StepLimit limit) {
         node.recorder.record(inputs);
         var replica = node.incarnation().replica();
-        ProcessMemory.WRITER.set(replica.isReadable() ? replica.shortage() : null);
+        ProcessMemory.WRITER.set(permits().allow(Work.OPEN_DOORS) ? replica.shortage() : null);
         try {
             var actions = replica.step(inputs, limit);
             clock.follow(replica.dayAheadOfTimer());
@@ -407,9 +383,8 @@ final class Turns {
                 node.storage.replica(),
                 node.gateway.view(),
                 () -> node.archive.capacity(node.incarnation().log(), seen.memory().max()));
-        if (node.gateway.serving() instanceof Serving.NotYet
-                || !node.incarnation().replica().isReadable()) {
-            showServing(seen.progress());
+        if (!isOpen() && !node.isClosing()) {
+            node.gateway.shut(seen.progress());
         }
     }
 
@@ -437,17 +412,18 @@ final class Turns {
     /// replies and messages.
     private void perform(List<Action> wanted, StepLimit limit) throws IOException {
         var actions = wanted;
+        shutIfForbidden();
         while (!actions.isEmpty()) {
             var frames = new ArrayList<Frame>();
             var adopted = false;
             node.gateway.beginAnswers(actions);
             for (var action : actions) {
-                if (action instanceof Action.Adopt(var saved)) {
+                if (action instanceof Action.Adopt adopt) {
                     node.writer.append(frames);
                     frames.clear();
                     if (!node.archive.adopt(
-                            node.incarnation(), saved, node.writer.appendedBytes())) {
-                        startAgain(saved.view().clock());
+                            node.incarnation(), adopt.saved(), node.writer.appendedBytes())) {
+                        life.lackRoom(adopt, node.clock.now());
                         return;
                     }
                     adopted = true;
@@ -458,7 +434,7 @@ final class Turns {
             sender.flush();
             var appends = !frames.isEmpty() || adopted;
             if (!appends && !node.strong.hasInputs()) {
-                return;
+                break;
             }
             var inputs = new ArrayList<Input>(2);
             if (appends) {
@@ -468,7 +444,9 @@ final class Turns {
             }
             node.strong.moveInputsTo(inputs);
             actions = step(inputs, limit);
+            shutIfForbidden();
         }
+        followPermits();
     }
 
     private void perform(Action action, List<Frame> frames) throws IOException {
@@ -507,17 +485,12 @@ final class Turns {
                             level,
                             () -> memory.afterRelief(() -> node.tell(new Input.Drafted(slice))));
             case Action.ToGroup request -> node.strong.group().perform(request);
-            case Action.OfFailover decision -> {
-                node.failover.perform(decision, node::tell);
-                openIfReadable();
-            }
+            case Action.OfFailover decision -> node.failover.perform(decision, node::tell);
             case Action.DropDraft() -> node.archive.dropDraft();
-            case Action.MergeInPlace merge -> merging = Optional.of(new MergeRestart(node, merge));
+            case Action.End end -> life.end(end);
             case Action.Note(var text) -> LOG.info(text);
-            case Action.Renew(var why) -> renewing = Optional.of(why);
             case Action.Adopt adopt ->
                     throw new IllegalStateException(adopt + " must not overtake what is appended");
-            case Action.StartOver startOver -> startingOver = Optional.of(startOver);
         }
     }
 
@@ -541,16 +514,12 @@ final class Turns {
 
     private void open(Action.OpenState open) throws IOException {
         var status = node.incarnation().replica().status();
-        long bytes = status.states().fetching().map(Status.Transfer::total).orElse(0L);
         var room = node.archive.largestSnapshot(node.incarnation().log()).orElse(Long.MAX_VALUE);
-        if (mergeRoom.admits(
-                new DiskAttempt(
-                        open.donor(), node.clock.now(), room, status.memory().used(), bytes))) {
-            node.writer.expectState(bytes);
+        var refusal = life.refuse(open, status, room, node.clock.now());
+        if (refusal.isPresent()) {
+            node.tell(refusal.get());
         } else {
-            node.tell(
-                    new Input.FetchFailed(
-                            open.attempt(), Input.FetchFailed.Cause.DISK_FULL, MergeRoom.MISSING));
+            node.writer.expectState(status.states().bytesDue());
         }
         node.transfers.perform(open);
     }
@@ -563,9 +532,8 @@ final class Turns {
 
     private void publish(View newest) {
         if (newest.membership().isForgotten(node.storage.replica())) {
-            // Its clock may have an event that no member will get. Readers take no lock, so
-            // shutting them out is not enough.
-            node.gateway.shut("leaving the cluster");
+            // Its clock may have an event that no member will get. The doors are shut, but readers
+            // take no lock.
             return;
         }
         if (newest.membership() != node.gateway.view().membership()) {
@@ -574,87 +542,80 @@ final class Turns {
                     newest.membership().countedBy(node.storage.replica()).size() > 1);
         }
         node.gateway.show(newest, node.incarnation().replica().latestChanges());
-        openIfReadable();
+        followPermits();
     }
 
-    private void openIfReadable() {
-        if (node.gateway.serving() instanceof Serving.NotYet(var progress)) {
-            showServing(progress);
+    // --- the doors
+
+    private Permits permits() {
+        return node.incarnation().replica().permits();
+    }
+
+    private boolean isOpen() {
+        return node.gateway.serving() instanceof Serving.Yes;
+    }
+
+    /// The doors shut before the actions of a step.
+    private void shutIfForbidden() {
+        if (!permits().allow(Work.OPEN_DOORS) && isOpen()) {
+            node.gateway.shut(node.incarnation().replica().progress());
         }
     }
 
-    private void showServing(String progress) {
-        var complete =
-                node.gateway.view().membership().remains(node.storage.replica())
-                        && renewing.isEmpty()
-                        && !node.failover.isCatchingUp();
-        if (complete && node.incarnation().replica().isReadable() && !node.isClosing()) {
+    /// They open only when the view of that step is published.
+    private void followPermits() {
+        var permits = permits();
+        node.failover.follow(permits);
+        if (permits.allow(Work.OPEN_DOORS) && !isOpen() && !node.isClosing()) {
             node.gateway.open();
-        } else {
-            node.gateway.shut(progress);
         }
     }
 
     // --- a new incarnation
 
-    /// Goes on as a new replica on the same data, inside the same node: doors stay open.
-    private void renew() throws IOException {
-        LOG.warn("{}: going on as a new replica", renewing.orElse(""));
-        var progress = "starting again as a new replica";
-        node.endIncarnation(progress, new Response.Loading(progress));
-        node.storage.renew(Incarnation.nonZero());
-        reloading = Optional.of(List.of());
+    private void contain(UpdateFailed failed) {
+        var ending = new Ending.FailedUpdate(failed.held(), String.valueOf(failed.getMessage()));
+        LOG.error(ending.progress(), failed);
+        life.fail(ending);
     }
 
-    /// Sets the data aside and goes on as a new replica that has nothing yet.
-    private void startOver() throws IOException {
-        var ending = startingOver.orElseThrow();
-        LOG.warn("{}: its data is set aside, and it starts over", ending.why());
-        var progress = "starting over as a new replica";
-        node.endIncarnation(progress, new Response.Loading(progress));
-        archived.prepare(ending);
-        node.storage.setAside(Incarnation.nonZero());
-        archived.begin();
-        reloading = Optional.of(List.of());
-    }
-
-    /// Continues from what is on disk: a merged state for which there was no room has not happened.
-    /// Callers of updates that came with it got no answer, and the updates may have happened.
-    private void startAgain(VectorClock merged) throws IOException {
-        var why = "starting again: the disk has no room for the state of another node";
-        LOG.warn(why);
-        node.endIncarnation(why, new Response.Stopped(why));
-        var attempt = mergeRoom.fail();
-        var took = Duration.between(attempt.began(), node.clock.now());
-        reloading =
-                Optional.of(
-                        List.of(
-                                new Input.NotAdopted(
-                                        attempt.donor(), merged, MergeRoom.MISSING, took)));
-    }
-
-    /// Continues from what is on disk, and holds the origin of an update that has thrown.
-    private void contain(UpdateFailed failed) throws IOException {
-        var why = "reading the data again: " + failed.getMessage();
-        LOG.error(why, failed);
-        holds.put(failed.held().update().replica(), new Input.Hold(failed.held()));
-        node.endIncarnation(why, node.answerAtRestart(why));
-        reloading = Optional.of(List.of());
-    }
-
-    private void reloadIfEnded() throws IOException {
-        if (reloading.isPresent()) {
-            node.reload();
-            beginRecovered(reloading.get());
+    /// Continues from the disk inside the same node, so the connections of clients stay.
+    ///
+    /// @return whether the incarnation has ended
+    private boolean reloadIfEnded() throws IOException {
+        var ending = life.takeReload().orElse(null);
+        if (ending == null) {
+            return false;
         }
+        var progress = ending.progress();
+        switch (ending) {
+            case Ending.Renewal(var why) -> {
+                LOG.warn("{}: going on as a new replica", why);
+                node.endIncarnation(progress, new Response.Loading(progress));
+                node.storage.renew(Incarnation.nonZero());
+            }
+            case Ending.StartOver(var action) -> {
+                LOG.warn("{}: its data is set aside, and it starts over", action.why());
+                node.endIncarnation(progress, new Response.Loading(progress));
+                archived.prepare(action);
+                node.storage.setAside(Incarnation.nonZero());
+                archived.begin();
+            }
+            case Ending.NoRoom _ -> {
+                LOG.warn(progress);
+                // The updates that came with the state may have happened.
+                node.endIncarnation(progress, new Response.Stopped(progress));
+            }
+            case Ending.FailedUpdate _ ->
+                    node.endIncarnation(progress, node.answerAtRestart(progress));
+        }
+        node.reload();
+        beginAgain();
+        return true;
     }
 
-    private void beginRecovered(List<Input> more) throws IOException {
-        renewing = Optional.empty();
-        startingOver = Optional.empty();
-        merging = Optional.empty();
-        reloading = Optional.empty();
-        begin(more);
+    private void beginAgain() throws IOException {
+        begin();
         node.link.ifPresent(here ->
                 here.status()
                         .peers()
@@ -687,6 +648,7 @@ final class Turns {
         }
         handOver();
         perform(step(List.of(new Input.Pace(Duration.ZERO))));
+        reloadIfEnded();
         var deadline = began.plus(node.options.drainTimeout());
         drain(
                 node.failover.isDrained()

@@ -29,7 +29,7 @@ class FailoverGateTest {
     void hold() {
         var patient =
                 Configuration.defaults().with(Setting.SHUTDOWN_TIMEOUT, Duration.ofMinutes(10));
-        var _ = gate.begin(OptionsInTest.of(patient), mailbox, clock);
+        gate.begin(OptionsInTest.of(patient), mailbox, clock);
         gate.perform(new Action.Admit(false, false), told::add);
         gate.perform(new Action.HoldClients(true), told::add);
         gate.admit(admitted::complete);

@@ -300,9 +300,7 @@ public final class FailoverHandler {
             overdue.look(others);
         }
         var hasBarrier = awaitsAllMembers || !overdue.isEmpty();
-        var admit =
-                new Action.Admit(
-                        hasBarrier, context.life.isCatchingUp(), longCatchUp.current() != null);
+        var admit = new Action.Admit(hasBarrier, longCatchUp.current() != null);
         if (!admit.equals(admitted)) {
             admitted = admit;
             context.outbox.emit(admit);

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /// They are lost, repeated and delayed by a chance of their own, and arrive with steps that happen
 /// anyway. So comparisons that find nothing don't change the run of a seed.
 final class ComparisonTraffic {
-    private static final ComparisonSettings SETTINGS =
+    static final ComparisonSettings SETTINGS =
             new ComparisonSettings(Duration.ofMillis(200), 32 << 10, 1 << 20, 0);
 
     private final Agenda agenda;
@@ -32,7 +32,6 @@ final class ComparisonTraffic {
     ComparisonTraffic(Agenda agenda, Chance chance) {
         this.agenda = agenda;
         this.chance = chance;
-        add(0, new Input.Compare(SETTINGS));
     }
 
     static boolean includes(Action action) {

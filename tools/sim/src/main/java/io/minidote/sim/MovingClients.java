@@ -186,7 +186,7 @@ final class MovingClients {
         }
 
         private void read() {
-            if (connection.filter(SimulatedDoor::isOpen).isPresent() && !at.isReissuing()) {
+            if (connection.filter(SimulatedDoor::isOpen).isPresent()) {
                 run.tell(new Event.ReadWithoutClock(at.self(), name, at.published()));
             }
         }

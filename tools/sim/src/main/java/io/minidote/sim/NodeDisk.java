@@ -16,6 +16,7 @@ import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.execution.InPlaceMerge;
 import io.minidote.execution.MergeRefused;
+import io.minidote.life.NodeLife;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
@@ -52,6 +53,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The log and the snapshots of a running node, with a record of the events that a crash can't
 /// take.
@@ -329,7 +331,9 @@ final class NodeDisk {
     }
 
     /// Writes a merged state. The log continues from it alone.
-    void adopt(SavedState saved) throws IOException {
+    ///
+    /// @return whether there was room; if not, the log and the snapshots are as they were
+    boolean adopt(SavedState saved) throws IOException {
         var objects = saved.view().objects();
         for (var bucket : objects.buckets()) {
             objects.entries(bucket).forEach(object -> check(object.level(), object));
@@ -337,15 +341,14 @@ final class NodeDisk {
         sync();
         try {
             if (!log.prepareSpare()) {
-                throw new DiskFull("the log of " + self, SEGMENT_BYTES);
+                return false;
             }
             if (!completeDraft(saved)) {
                 write(saved);
             }
             dropDraft();
-        } catch (DiskFull full) {
-            run.tally.add(Count.NO_ROOM_FOR_STATE);
-            throw full;
+        } catch (DiskFull _) {
+            return false;
         }
         log.adopt(saved.appends(), saved.view().clock());
         snapshots.deleteBefore(saved.appends());
@@ -356,6 +359,7 @@ final class NodeDisk {
         trace("adopts", saved.view().clock(), saved.view().clock().hashCode());
         run.tell(new Event.Adopted(self, saved.view().clock()));
         tell.accept(new Input.Persisted(saved.appends()));
+        return true;
     }
 
     /// @return the result for the next incarnation
@@ -373,16 +377,30 @@ final class NodeDisk {
             }
             result = files.merge(plan, action.own().view().objects().layout(), _ -> hasRoom.get());
         } catch (MergeRefused refused) {
-            trace("does not merge", refused.why(), 0);
-            return new Input.NotMerged(
-                    plan,
-                    refused.why(),
-                    refused.kind() == MergeRefused.Kind.INPUT ? Cause.DAMAGE : Cause.MEMORY,
-                    Duration.ZERO);
+            return notMerged(plan, refused.why(), refused.reason());
+        } catch (DiskFull full) {
+            return notMerged(plan, full.getMessage(), Cause.DISK_FULL);
+        } catch (CorruptFile corrupt) {
+            node.found(corrupt);
+            return notMerged(plan, corrupt.getMessage(), Cause.DAMAGE);
         }
-        adopt(result.state());
+        if (!adopt(result.state())) {
+            return notMerged(plan, NodeLife.NO_ROOM, Cause.DISK_FULL);
+        }
         run.tally.add(result.isReplayed() ? Count.MERGED_BY_REPLAY : Count.MERGED_BY_KEYS);
         return result.input();
+    }
+
+    private Input notMerged(MergePlan plan, @Nullable String why, Cause cause) {
+        trace("does not merge", String.valueOf(why), 0);
+        return new Input.NotMerged(plan, String.valueOf(why), cause, Duration.ZERO);
+    }
+
+    /// Ends an incarnation without a crash.
+    void close() throws IOException {
+        dropDraft();
+        sync();
+        log.close();
     }
 
     private boolean hasFramesFor(MergePlan plan) {

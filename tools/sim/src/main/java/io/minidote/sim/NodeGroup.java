@@ -26,6 +26,9 @@ final class NodeGroup implements Group.Host {
     /// The timers of the library run this much faster, like those of the replica.
     private static final int SPEED = 10;
 
+    /// `strong.timeout`.
+    static final Duration TIMEOUT = Duration.ofMillis(700);
+
     private final SimulatedNode node;
     private final RunningNode life;
     private final Run run;
@@ -50,8 +53,10 @@ final class NodeGroup implements Group.Host {
                         new GroupOptions(List.of(), 16, 2_048, maker::fence),
                         seed,
                         this);
-        life.take(new Input.StrongTimeout(Duration.ofMillis(700)));
-        life.take(new Input.Evaluate(command -> Decision.read(command).intent(run.groups::era)));
+    }
+
+    Input.Evaluate evaluation() {
+        return new Input.Evaluate(command -> Decision.read(command).intent(run.groups::era));
     }
 
     /// Empty if the node runs no group, or has crashed.

@@ -7,6 +7,11 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.UpdateFailed;
+import io.minidote.life.Ending;
+import io.minidote.life.Permits;
+import io.minidote.life.Start;
+import io.minidote.life.Work;
+import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
@@ -14,7 +19,6 @@ import io.minidote.replica.CopyRule;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
-import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.NothingUntold;
@@ -92,13 +96,20 @@ final class RunningNode {
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private final Map<Long, Predicate<WatchEvent>> listeners = new HashMap<>();
+
+    /// The inputs for the first step that the disk has given.
+    private final List<Input> found = new ArrayList<>();
+
     private final Disk folder;
     private final TransferLanes lanes;
     private final StateFiles transfers;
 
     private View published = View.EMPTY;
     private final Revisits revisits;
-    private boolean serves;
+
+    /// Those of the replica after the latest step whose view is published.
+    private Permits permits = Permits.NONE;
+
     private CopyRule copyRule = CopyRule.LOCAL;
 
     /// Empty in a run without [MovingClients].
@@ -121,9 +132,6 @@ final class RunningNode {
 
     /// How far the node's clock is ahead of the cluster's time, by the latest status.
     Duration clockAhead = Duration.ZERO;
-
-    /// Whether the latest status shows an interrupted state transfer.
-    boolean awaitsDonor;
 
     /// Whether the replica waits for the end of its own removal.
     boolean isForgotten;
@@ -169,7 +177,6 @@ final class RunningNode {
         run.tell(new Event.MemoryLimited(self, settings.memory()));
         if (run.has(Feature.CHANGE_FEED)) {
             follower = Optional.of(new FeedFollower(run, self));
-            inbox.add(new Input.Notify(true));
         }
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
@@ -207,7 +214,9 @@ final class RunningNode {
     private void require(CopyRule rule) {
         copyRule = rule;
         run.tell(new Event.CopiesRequired(self, rule));
-        inbox.add(new Input.RequireCopies(rule));
+        if (hasStepped) {
+            inbox.add(new Input.RequireCopies(rule));
+        }
     }
 
     OperationLog log() {
@@ -272,13 +281,9 @@ final class RunningNode {
                             new BusyWriter(
                                     node.run(), maker, Feature.BUSY_WRITER.chance(freshCluster)));
         }
-        ReportsFile.read(disk).map(Input.ReportsFound::new).ifPresent(life.inbox::add);
-        if (settings.isEdge()) {
-            TimeFloorFile.read(disk)
-                    .map(Input.TimeFloorFound::new)
-                    .ifPresent(node.process::addUrgent);
-        }
-        life.transfers.find().ifPresent(life.inbox::add);
+        ReportsFile.read(disk).map(Input.ReportsFound::new).ifPresent(life.found::add);
+        TimeFloorFile.read(disk).map(Input.TimeFloorFound::new).ifPresent(life.found::add);
+        life.transfers.find().ifPresent(life.found::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
         }
@@ -295,7 +300,7 @@ final class RunningNode {
 
     /// Whether a door would answer a read at once.
     boolean shows(VectorClock atLeast) {
-        return serves && published.clock().covers(atLeast);
+        return permits.allow(Work.READ) && published.clock().covers(atLeast);
     }
 
     /// Whether nothing waits for the replica or its disk.
@@ -339,6 +344,11 @@ final class RunningNode {
     }
 
     // ---- what reaches it -----------------------------------------------------------------------
+
+    /// Adds inputs to the first step.
+    void addFound(List<Input> inputs) {
+        found.addAll(inputs);
+    }
 
     void take(Input input) {
         if (writer.isEmpty() || !writer.get().queues(input)) {
@@ -422,12 +432,12 @@ final class RunningNode {
     }
 
     /// Work that may fail because of the disk.
-    private interface Work {
+    private interface DiskWork {
         void run() throws IOException;
     }
 
     /// Does some work after a delay, unless the node has crashed by then.
-    private void later(long micros, Work what) {
+    private void later(long micros, DiskWork what) {
         node.later(
                 micros,
                 () -> {
@@ -441,20 +451,36 @@ final class RunningNode {
                 });
     }
 
-    private void step() {
-        var now = node.clock().now();
-        var inputs = new ArrayList<Input>();
-        inputs.add(new Input.Tick(now, node.clock().timeOfDay()));
-        var room = log.room();
-        inputs.add(new Input.Room(room));
-        node.process.moveUrgentTo(inputs);
-        var updates = 0;
-        var most = chance.between(1, 30);
-        if (!hasStepped && writer.filter(BusyWriter::hasWork).isPresent()) {
-            most = inbox.size(); // as at a real node, no request overtakes the settings
-        }
+    private Start start(Input.Tick tick, long room) {
+        return new Start(
+                room,
+                tick,
+                follower.isPresent(),
+                NodeGroup.TIMEOUT,
+                List.of(),
+                copyRule,
+                Bans.NONE,
+                found,
+                group.map(NodeGroup::evaluation),
+                Optional.of(
+                        new Start.Linked(
+                                node.identityCheck(),
+                                door.flatMap(SimulatedDoor::settings),
+                                ComparisonTraffic.SETTINGS)));
+    }
+
+    private List<Action> firstStep(Input.Tick tick, long room) {
         hasStepped = true;
-        for (; most > 0 && !inbox.isEmpty(); most--) {
+        return subject.step(node.life().start(start(tick, room)));
+    }
+
+    private List<Action> turn(Input.Tick tick, long room) {
+        var inputs = new ArrayList<Input>();
+        node.process.moveUrgentTo(inputs);
+        inputs.addAll(0, List.of(tick, new Input.Room(room)));
+        node.life().followLink(permits, node::isNameInUse, false, inputs);
+        var updates = 0;
+        for (var most = chance.between(1, 30); most > 0 && !inbox.isEmpty(); most--) {
             var input = inbox.remove();
             inputs.add(input);
             if (input instanceof Input.Update) {
@@ -471,21 +497,29 @@ final class RunningNode {
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
         }
+        return writer.isEmpty()
+                ? subject.step(inputs)
+                : writer.get().turn(subject, inputs, inbox, this::note);
+    }
+
+    private void step() throws IOException {
+        var now = node.clock().now();
+        var tick = new Input.Tick(now, node.clock().timeOfDay());
+        var room = log.room();
         var lacksRoom = false;
         try {
-            var actions =
-                    writer.isEmpty()
-                            ? subject.step(inputs)
-                            : writer.get().turn(subject, inputs, inbox, this::note);
+            var actions = hasStepped ? turn(tick, room) : firstStep(tick, room);
             lacksRoom = fills(actions, room - subject.waitingBytes());
             carryOut(actions);
         } catch (UpdateFailed failed) {
             if (!run.hasFaultyMember()) {
                 throw failed;
             }
-            node.contain(failed);
+            node.life().fail(new Ending.FailedUpdate(failed.held(), failed.toString()));
         }
-        if (node.isRunning(this)) {
+        if (node.isRunning(this) && node.life().hasEnded()) {
+            node.carryOutEnding(this);
+        } else if (node.isRunning(this)) {
             if (hasWork()) {
                 schedule(writer.map(BusyWriter::delayMicros).orElse(0L));
             }
@@ -533,12 +567,17 @@ final class RunningNode {
                 }
                 append(group);
                 group.clear();
-                carryOut(action);
+                if (!(action instanceof Action.Adopt adopt)) {
+                    carryOut(action);
+                } else if (!adopt(adopt)) {
+                    return;
+                }
                 if (!node.isRunning(this)) {
                     return;
                 }
             }
             append(group);
+            followPermits();
             points.stepped();
             follower.ifPresent(it -> it.follow(published));
         } catch (IOException failed) {
@@ -557,6 +596,7 @@ final class RunningNode {
                 published = view;
                 revisits.published(view);
                 run.tell(new Event.Published(self, view));
+                permits = subject.permits();
             }
             case Action.Send(var peer, var envelope) -> {
                 run.tell(new Event.Sent(self, envelope));
@@ -588,6 +628,15 @@ final class RunningNode {
                     later(chance.between(50, 5_000), () -> disk.fetch(fetch));
             case Action.Hash(var job) -> comparisons.run(job);
             case Action.OfTransfer work -> {
+                if (work instanceof Action.OpenState open) {
+                    node.life()
+                            .refuse(
+                                    open,
+                                    subject.status(),
+                                    node.disk().capacity(),
+                                    node.clock().now())
+                            .ifPresent(lanes::tell);
+                }
                 lanes.disturb(work);
                 transfers.perform(work);
             }
@@ -607,24 +656,42 @@ final class RunningNode {
                 door.ifPresent(open -> open.perform(order));
             }
             case Action.DropDraft() -> disk.dropDraft();
-            case Action.Adopt(var saved) -> disk.adopt(saved);
+            case Action.Adopt adopt -> Invariant.check(false, "%s may end the list", adopt);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));
-            case Action.MergeInPlace merge -> {
-                door.ifPresent(SimulatedDoor::merges);
-                transfers.close();
-                node.restartAfter(disk.mergeInPlace(merge));
-            }
             case Action.Note(var text) -> trace("notes", text, 0);
-            case Action.Renew(var why) -> {
-                trace("renews", why, 0);
-                node.renew();
-            }
-            case Action.StartOver ending -> {
-                ending.common().ifPresent(_ -> run.tell(new Event.Forked(self)));
-                trace("starts over", ending.why(), 0);
-                node.startOver(ending);
-            }
+            case Action.End end -> node.life().end(end);
         }
+    }
+
+    /// @return whether there was room
+    private boolean adopt(Action.Adopt adopt) throws IOException {
+        lanes.disturbMerge();
+        if (disk.adopt(adopt.saved())) {
+            return true;
+        }
+        run.tally.add(Count.RELOADED_WITHOUT_ROOM);
+        node.life().lackRoom(adopt, node.clock().now());
+        return false;
+    }
+
+    private void followPermits() {
+        permits = subject.permits();
+        door.ifPresent(open -> open.follow(permits));
+    }
+
+    /// Closes the files of an incarnation that has ended.
+    void close() throws IOException {
+        transfers.close();
+        disk.close();
+    }
+
+    /// @return the result for the next incarnation
+    Input merge(Ending.Merge ending) throws IOException {
+        door.ifPresent(SimulatedDoor::merges);
+        transfers.close();
+        var result = disk.mergeInPlace(ending.action());
+        disk.close();
+        return result;
     }
 
     private void store(NavigableMap<ReplicaId, Stability.Report> reports) throws IOException {
@@ -676,11 +743,6 @@ final class RunningNode {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
             disk.keep(UnsharedUpdates.of(status));
-            awaitsDonor =
-                    status.states()
-                            .fetching()
-                            .filter(it -> it.stage() == Status.Transfer.Stage.INTERRUPTED)
-                            .isPresent();
             clockAhead = status.clocks().ahead().getOrDefault(self, Duration.ZERO);
             run.tally.add(Count.PEERS_HELD_BACK, status.memory().holdsBackPeers() ? 1 : 0);
             run.tell(
@@ -725,8 +787,6 @@ final class RunningNode {
         if (response instanceof Response.Updated
                 || response instanceof Response.Covered
                 || response instanceof Response.Opened) {
-            // A door stays shut while archived updates are reissued.
-            serves |= answered.request().kind() != Event.Kind.AGAIN;
             node.served();
         }
         if (writer.filter(busy -> busy.endsWithRefusedPart(whole)).isPresent()) {
@@ -738,9 +798,5 @@ final class RunningNode {
 
     boolean lacksDiskForState() {
         return subject.lacksDiskForState();
-    }
-
-    boolean awaitsMerge() {
-        return subject.awaitsMerge();
     }
 }

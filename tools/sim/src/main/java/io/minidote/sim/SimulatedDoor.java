@@ -4,6 +4,9 @@ import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.life.Obstacle;
+import io.minidote.life.Permits;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.FailoverSettings;
@@ -46,7 +49,11 @@ final class SimulatedDoor {
     /// expired.
     private Map<ReplicaId, VectorClock> atStart = new TreeMap<>();
 
-    private Action.Admit admit = new Action.Admit(false, false);
+    private boolean hasBarrier;
+
+    /// Whether the replica's permits allow reads. A hold for a merge keeps the clients connected.
+    private boolean servesReads;
+
     private boolean isDraining;
 
     private boolean holdsForMerge;
@@ -75,12 +82,8 @@ final class SimulatedDoor {
         run = node.run();
     }
 
-    /// Connects the running nodes, as the link would, and turns the waits on. Half of the seeds
-    /// have no barrier, which would hide a fault of the other waits.
+    /// Connects the running nodes, as the link would.
     void open() {
-        if (run.is(Setup.Kind.ONLY_RESTARTS)) {
-            node.hint(new Input.CheckIdentity(RolledBackVolumes.CHECK));
-        }
         for (var other : nodes.without(node)) {
             if (other.isUp()) {
                 node.hint(new Input.Connected(other.name()));
@@ -88,16 +91,20 @@ final class SimulatedDoor {
             }
         }
         if (hasWaits()) {
-            var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
-            node.hint(
-                    new Input.CatchUp(
-                            new FailoverSettings(SmallSettings.CATCH_UP, barrier, false)));
             beginCatchUp();
         }
     }
 
+    /// The waits of this node. Half of the seeds have no barrier, which would hide a fault of the
+    /// other waits.
+    Optional<FailoverSettings> settings() {
+        var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
+        return Optional.of(new FailoverSettings(SmallSettings.CATCH_UP, barrier, false))
+                .filter(_ -> hasWaits());
+    }
+
     private void beginCatchUp() {
-        admit = new Action.Admit(true, true);
+        hasBarrier = true;
         atStart = shown();
         waitBegan = run.agenda.micros();
     }
@@ -113,9 +120,18 @@ final class SimulatedDoor {
     }
 
     boolean isOpen() {
-        return node.door().equals(Optional.of(this))
-                && !admit.isCatchingUp()
-                && node.published().membership().remains(node.self());
+        return node.door().equals(Optional.of(this)) && servesReads;
+    }
+
+    /// Takes the permits of the replica after a step whose view is published.
+    void follow(Permits permits) {
+        if (!holdsForMerge || !permits.has(Obstacle.ENDED)) {
+            servesReads = permits.allow(Work.READ);
+        }
+        if (!atStart.isEmpty() && !permits.has(Obstacle.CATCHING_UP)) {
+            received("catch-up", atStart);
+            atStart.clear();
+        }
     }
 
     boolean isDraining() {
@@ -124,7 +140,7 @@ final class SimulatedDoor {
 
     /// Runs `then` when a new connection may use data, unless the node stops before.
     void connect(Runnable then) {
-        if (!admit.hasBarrier()) {
+        if (!hasBarrier) {
             then.run();
             return;
         }
@@ -260,11 +276,7 @@ final class SimulatedDoor {
                 holdForMerge();
             }
         } else if (action instanceof Action.Admit decided) {
-            admit = decided;
-            if (!decided.isCatchingUp()) {
-                received("catch-up", atStart);
-                atStart.clear();
-            }
+            hasBarrier = decided.hasBarrier();
         }
     }
 

@@ -6,7 +6,8 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.engine.UpdateFailed;
+import io.minidote.life.Ending;
+import io.minidote.life.NodeLife;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
@@ -16,7 +17,6 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
-import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.time.DriftingClock;
@@ -73,6 +73,12 @@ final class SimulatedNode {
     private boolean fresh = true;
     private UnaryOperator<SavedState> alteration = UnaryOperator.identity();
     private Optional<RunningNode> running = Optional.empty();
+
+    /// That of the present process, or of the next one.
+    private NodeLife life = new NodeLife();
+
+    /// Until then the members take the connections of a killed process for a living node.
+    private long nameInUseUntil;
 
     private Release release;
 
@@ -198,15 +204,15 @@ final class SimulatedNode {
 
     /// How far its clock is ahead of the time that it uses, by its latest status.
     Duration clockAhead() {
-        return running.map(life -> life.clockAhead).orElse(Duration.ZERO);
+        return running.map(it -> it.clockAhead).orElse(Duration.ZERO);
     }
 
     Retention retention() {
         return retention;
     }
 
-    boolean isRunning(RunningNode life) {
-        return running.isPresent() && running.get() == life;
+    boolean isRunning(RunningNode incarnation) {
+        return running.isPresent() && running.get() == incarnation;
     }
 
     boolean isDamaged() {
@@ -231,25 +237,12 @@ final class SimulatedNode {
         return running.map(RunningNode::durable).orElse(durable);
     }
 
-    /// Whether it has got a disk with data, and has not started on it yet.
-    boolean hasUnreadDisk() {
-        return (!fresh && !self.equals(before)) || isRolledBack();
-    }
-
     View published() {
         return running.map(RunningNode::published).orElse(View.EMPTY);
     }
 
     Optional<SimulatedDoor> door() {
-        return running.flatMap(life -> life.door);
-    }
-
-    boolean lacksDiskForState() {
-        return running.filter(RunningNode::lacksDiskForState).isPresent();
-    }
-
-    boolean awaitsMerge() {
-        return running.filter(RunningNode::awaitsMerge).isPresent();
+        return running.flatMap(it -> it.door);
     }
 
     boolean isUp() {
@@ -277,7 +270,7 @@ final class SimulatedNode {
 
     private void tick() {
         running.ifPresent(RunningNode::tick);
-        running.flatMap(life -> life.group).ifPresent(NodeGroup::tick);
+        running.flatMap(it -> it.group).ifPresent(NodeGroup::tick);
         archives.tick();
         later(TICK_MICROS + chance.below(2_000), this::tick);
     }
@@ -293,8 +286,14 @@ final class SimulatedNode {
         if (starts > 0 && (salt >> starts & 1) == 0) {
             upgrade();
         }
+        open();
+    }
+
+    /// Begins an incarnation. A failure ends the process.
+    private void open() {
         try {
             begin();
+            return;
         } catch (DiskFull full) {
             trace("no start", full, 0);
             disk.restart();
@@ -304,6 +303,7 @@ final class SimulatedNode {
             trace("no start", failed, 0);
             disk.crash();
         }
+        life = new NodeLife();
     }
 
     /// Handles a refused start because of a damaged file: the operator gives the node a fresh disk.
@@ -319,9 +319,17 @@ final class SimulatedNode {
         run.tell(new Event.FoundDamaged(self, corrupt.path(), corrupt.offset()));
     }
 
-    /// A real node serves no reads meanwhile.
-    boolean isReissuing() {
-        return !hasNothingAside();
+    NodeLife life() {
+        return life;
+    }
+
+    /// The time for which a start waits for the members if it hears none.
+    Duration identityCheck() {
+        return isRolledBack() ? rolledBackCheck : RolledBackVolumes.CHECK;
+    }
+
+    boolean isNameInUse() {
+        return run.agenda.micros() < nameInUseUntil;
     }
 
     Release release() {
@@ -350,10 +358,11 @@ final class SimulatedNode {
     }
 
     private void begin() throws IOException {
-        var life = RunningNode.start(this, maker, seenDisk, freshCluster + (starts++ << 32), salt);
-        running = Optional.of(life);
+        var started =
+                RunningNode.start(this, maker, seenDisk, freshCluster + (starts++ << 32), salt);
+        running = Optional.of(started);
         run.tally.add(Count.STARTED_WITH_TABLES, layout().equals(Layout.TINY) ? 1 : 0);
-        var recovered = life.durable();
+        var recovered = started.durable();
         trace("starts", self + " with " + recovered, recovered.hashCode());
         var kept = isRolledBack() ? recovered.join(rolledBack) : recovered;
         run.tell(new Event.Started(self, before, kept, fresh));
@@ -362,15 +371,11 @@ final class SimulatedNode {
             run.tally.add(Count.RESTARTED);
         }
         fresh = false;
-        if (run.has(Feature.IDENTITY_CHECKS)) {
-            run.tally.add(Count.IDENTITY_CHECKED, recovered.isEmpty() ? 0 : 1);
-            var limit = isRolledBack() ? rolledBackCheck : RolledBackVolumes.CHECK;
-            run.tell(new Event.BeganIdentityCheck(self, limit));
-            process.addUrgent(new Input.CheckIdentity(limit));
-        }
-        var first = new ArrayList<Input>();
-        archives.addFirst(first);
-        first.forEach(process::addUrgent);
+        run.tally.add(Count.IDENTITY_CHECKED, recovered.isEmpty() ? 0 : 1);
+        run.tell(new Event.BeganIdentityCheck(self, identityCheck()));
+        var found = new ArrayList<>(firstInputs);
+        archives.addFirst(found);
+        started.addFound(found);
         // These hints may be wrong.
         for (var peer : run.is(Setup.Kind.ONLY_RESTARTS) ? List.<String>of() : peers) {
             if (chance.percent(70)) {
@@ -380,11 +385,10 @@ final class SimulatedNode {
             }
         }
         if (run.has(Feature.FAILOVER)) {
-            life.door = Optional.of(new SimulatedDoor(this, nodes));
-            life.door.get().open();
+            started.door = Optional.of(new SimulatedDoor(this, nodes));
+            started.door.get().open();
         }
-        firstInputs.forEach(life::take);
-        life.tick();
+        started.tick();
     }
 
     /// The open log; empty while the node is down.
@@ -399,6 +403,7 @@ final class SimulatedNode {
         }
         run.tally.add(power ? Count.POWER_LOST : Count.PROCESS_KILLED);
         stop();
+        life = new NodeLife();
         archives.crash(power);
         if (power) {
             disk.crash();
@@ -419,7 +424,7 @@ final class SimulatedNode {
 
     /// Lets the node crash after a number of actions.
     void crashIn(int actions) {
-        running.ifPresent(life -> life.crashIn(actions));
+        running.ifPresent(it -> it.crashIn(actions));
     }
 
     /// Stops the node after a failure of its disk. It is started again as after a crash.
@@ -440,6 +445,7 @@ final class SimulatedNode {
         if (running.isPresent()) {
             stop();
         }
+        life = new NodeLife();
         trace("lost", self, 0);
         var elsewhere = nodes.elsewhere(this);
         run.tell(new Event.Lost(self, elsewhere));
@@ -484,41 +490,41 @@ final class SimulatedNode {
         run.agenda.in(micros, this::start);
     }
 
-    /// Whether the time of [#stayDown] still lasts.
-    boolean isKeptDown() {
-        return !isUp() && run.agenda.micros() < downUntil;
-    }
-
-    /// Archives the disk, and continues as a new replica on an empty one.
-    void startOver(Action.StartOver ending) {
-        run.tally.add(Count.STARTED_OVER);
-        stop();
-        run.tell(new Event.SetAside(self, nodes.elsewhere(this)));
-        try {
-            archives.setAside(disk, ending);
-            putIn(new SimulatedDisk(chance.seed()));
-            startedOver = true;
-            fresh = true;
-            begin();
-        } catch (IOException failed) {
-            throw new PromiseBroken(
-                    "P10 identity", name + " cannot start over: " + failed.getMessage());
+    /// Carries out the ending of an incarnation, and begins the next one in the same process.
+    void carryOutEnding(RunningNode ended) throws IOException {
+        var reload = life.takeReload();
+        if (reload.isPresent()) {
+            trace("ends", reload.get().progress(), 0);
+            ended.close();
+        } else {
+            life.merged(ended.merge(life.takeMerge().orElseThrow()));
         }
-    }
-
-    /// Recovers from the disk, and holds the origin of an update that has thrown.
-    void contain(UpdateFailed failed) {
-        crash(false);
-        start();
-        hint(new Input.Hold(failed.held()));
-    }
-
-    /// Begins the incarnation after a merge in place.
-    void restartAfter(Input result) {
         stop();
         disk.restart();
-        start();
-        hint(result);
+        switch (reload.orElse(null)) {
+            case Ending.Renewal _ -> renew();
+            case Ending.StartOver(var action) -> setAside(action);
+            case Ending.NoRoom _, Ending.FailedUpdate _ -> {}
+            case null -> {}
+        }
+        open();
+    }
+
+    /// Makes the data that of a new replica.
+    private void renew() {
+        archives.renew();
+        self = maker.identity(name, chance.seed());
+    }
+
+    /// Archives the disk, and takes an empty one for a new replica.
+    private void setAside(Action.StartOver action) throws IOException {
+        action.common().ifPresent(_ -> run.tell(new Event.Forked(self)));
+        run.tally.add(Count.STARTED_OVER);
+        run.tell(new Event.SetAside(self, nodes.elsewhere(this)));
+        archives.setAside(disk, action);
+        putIn(new SimulatedDisk(chance.seed()));
+        startedOver = true;
+        fresh = true;
     }
 
     /// Whether updates of peers may lack memory.
@@ -550,15 +556,6 @@ final class SimulatedNode {
         return alteration.apply(saved);
     }
 
-    /// Continues as a new replica on the same data.
-    void renew() {
-        stop();
-        disk.restart();
-        archives.renew();
-        self = maker.identity(name, chance.seed());
-        start();
-    }
-
     /// Changes one bit on the disk. The node is down.
     void damage(Chance from) {
         DiskFaults.flipBit(disk, from)
@@ -588,24 +585,24 @@ final class SimulatedNode {
             run.agenda.in(TICK_MICROS, this::start);
             return;
         }
-        running.ifPresent(life -> {
+        running.ifPresent(it -> {
             trace("receives", envelope, fingerprint);
             run.tell(new Event.Received(self, envelope, altered));
             if (envelope.message() instanceof PeerMessage.Consensus(var bytes)) {
                 process.run(() -> {
-                    if (isRunning(life)) {
-                        life.group.orElseThrow().receive(envelope, bytes);
+                    if (isRunning(it)) {
+                        it.group.orElseThrow().receive(envelope, bytes);
                     }
                 });
             } else {
-                life.take(new Input.Received(envelope));
+                it.take(new Input.Received(envelope));
             }
         });
     }
 
     /// Receives a message of a comparison.
     void compare(Envelope envelope) {
-        running.ifPresent(life -> life.comparisons.carry(envelope));
+        running.ifPresent(it -> it.comparisons.carry(envelope));
     }
 
     /// Passes an input of the link or of an operator to the replica. Only the uplinks report their
@@ -620,7 +617,7 @@ final class SimulatedNode {
     }
 
     void take(Input input) {
-        running.ifPresent(life -> life.take(input));
+        running.ifPresent(it -> it.take(input));
     }
 
     /// Sends a request without a request id to the replica.
@@ -654,7 +651,7 @@ final class SimulatedNode {
             asker.lost();
             return;
         }
-        var life = running.get();
+        var incarnation = running.get();
         var request =
                 new Event.Request(
                         session,
@@ -665,15 +662,15 @@ final class SimulatedNode {
                         id,
                         marks,
                         known,
-                        life.shows(atLeast),
+                        incarnation.shows(atLeast),
                         run.agenda.micros());
-        life.ask(request, input, asker);
+        incarnation.ask(request, input, asker);
     }
 
     /// Passes events after `clock` to `listener`, until the watch ends.
     void watch(VectorClock clock, Predicate<WatchEvent> listener) {
         running.ifPresent(
-                life -> life.watch(clock, this.clock.now().plus(Duration.ofSeconds(1)), listener));
+                it -> it.watch(clock, this.clock.now().plus(Duration.ofSeconds(1)), listener));
     }
 
     /// Requests the status, so that the checkers see the view.
@@ -705,9 +702,5 @@ final class SimulatedNode {
 
     boolean awaitsItsRemoval() {
         return running.filter(it -> it.isForgotten).isPresent();
-    }
-
-    boolean awaitsDonor() {
-        return running.filter(it -> it.awaitsDonor).isPresent();
     }
 }

@@ -5,6 +5,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.Seal;
 import io.minidote.engine.Replica;
+import io.minidote.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
@@ -28,6 +29,12 @@ public interface Subject {
 
     List<Action> step(List<Input> inputs);
 
+    /// The work that it may do after the latest step.
+    Permits permits();
+
+    /// Its status after the latest step.
+    Status status();
+
     /// A subject that changes the list of inputs ignores the limit.
     default List<Action> step(List<Input> inputs, StepLimit limit) {
         return step(inputs);
@@ -36,11 +43,6 @@ public interface Subject {
     /// The room in the log that is reserved for transactions which wait for others.
     default long waitingBytes() {
         return 0;
-    }
-
-    /// Whether it has fetched a state, and has not merged it yet.
-    default boolean awaitsMerge() {
-        return false;
     }
 
     /// Whether a needed state waits for room on the disk.
@@ -87,9 +89,6 @@ public interface Subject {
 
             private int steps;
 
-            // A replica has no status before its first step.
-            private boolean hasBegun;
-
             @Override
             public void replay(Frame frame) {
                 replica.replay(frame);
@@ -112,12 +111,21 @@ public interface Subject {
 
             @Override
             public List<Action> step(List<Input> inputs, StepLimit limit) {
-                hasBegun = true;
                 var actions = replica.step(inputs, limit);
                 if (++steps % AUDIT_EVERY == 0) {
                     replica.audit();
                 }
                 return actions;
+            }
+
+            @Override
+            public Permits permits() {
+                return replica.permits();
+            }
+
+            @Override
+            public Status status() {
+                return replica.status();
             }
 
             @Override
@@ -128,16 +136,6 @@ public interface Subject {
             @Override
             public boolean lacksDiskForState() {
                 return replica.lacksDiskForState();
-            }
-
-            @Override
-            public boolean awaitsMerge() {
-                return hasBegun
-                        && replica.status()
-                                .states()
-                                .fetching()
-                                .filter(it -> it.stage() == Status.Transfer.Stage.MERGING)
-                                .isPresent();
             }
         };
     }

@@ -52,6 +52,18 @@ final class TransferLanes implements StateFiles.Host {
         }
     }
 
+    /// Another program may fill the disk just before a merged state is written, once in a run.
+    void disturbMerge() {
+        if (run.has(Feature.FULL_DISKS)
+                && !run.isCalm
+                && run.tally.of(Count.RELOADED_WITHOUT_ROOM) == 0
+                && chance.percent(15)) {
+            var disk = node.disk();
+            disk.limitTo(disk.used());
+            run.agenda.in(chance.between(0, 300_000), () -> disk.limitTo(Long.MAX_VALUE));
+        }
+    }
+
     @Override
     public void run(StateFiles.Lane lane, Runnable work) {
         long delay = chance.between(10, 500);

@@ -3,9 +3,11 @@ package io.minidote.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Frame;
+import io.minidote.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
+import io.minidote.replica.Status;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;
@@ -59,13 +61,18 @@ final class BrokenReplicas {
         }
 
         @Override
-        public long waitingBytes() {
-            return real.waitingBytes();
+        public Permits permits() {
+            return real.permits();
         }
 
         @Override
-        public boolean awaitsMerge() {
-            return real.awaitsMerge();
+        public Status status() {
+            return real.status();
+        }
+
+        @Override
+        public long waitingBytes() {
+            return real.waitingBytes();
         }
 
         @Override

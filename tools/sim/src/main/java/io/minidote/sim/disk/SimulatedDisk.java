@@ -223,6 +223,10 @@ public final class SimulatedDisk implements Disk {
         capacity = bytes;
     }
 
+    public long capacity() {
+        return capacity;
+    }
+
     /// How many bytes all files have together.
     public long used() {
         var used = 0L;

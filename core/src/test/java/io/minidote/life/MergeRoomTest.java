@@ -1,4 +1,4 @@
-package io.minidote.runtime;
+package io.minidote.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

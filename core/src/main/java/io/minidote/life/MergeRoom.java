@@ -1,4 +1,4 @@
-package io.minidote.runtime;
+package io.minidote.life;
 
 import io.minidote.transfer.StateRetries;
 import io.minidote.transfer.StateRetries.DiskAttempt;
@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// Remembers the merges for which the disk had no room. Each makes the node read its data again. So
 /// after two of them, the next one needs a better chance.
 final class MergeRoom {
-
-    static final String MISSING = "the disk has no room for the merged data";
 
     private @Nullable DiskAttempt latest;
 
