@@ -214,7 +214,7 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
               summary: 'a and a peer have different updates under one name'
-              description: 'minidote status names the origin. Run minidote verify, expel the faulty member, and rebuild those that differ.'
+              description: 'minidote status names the origin and the way out. After a restored or copied disk, rebuild one side and expel no member.'
       - eval_time: 2m
         alertname: MinidoteClaimDisputed
         exp_alerts:

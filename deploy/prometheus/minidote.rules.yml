@@ -252,7 +252,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} and a peer have different updates under one name'
-          description: 'minidote status names the origin. Run minidote verify, expel the faulty member, and rebuild those that differ.'
+          description: 'minidote status names the origin and the way out. After a restored or copied disk, rebuild one side and expel no member.'
 
       - alert: MinidoteClaimDisputed
         expr: minidote_disputed_claims > 0

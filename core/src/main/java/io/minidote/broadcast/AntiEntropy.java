@@ -44,6 +44,9 @@ public final class AntiEntropy {
 
         /// Reads frames from the log; [AntiEntropy#fetched] receives them.
         void fetch(Fetch fetch);
+
+        /// The mark of the run of an event, as a batch names it for `peer`.
+        int runAt(ReplicaId peer, ReplicaId origin, long counter);
     }
 
     /// A request to the log for the frames of `origin` from the counter `from` on, to send them to
@@ -69,9 +72,6 @@ public final class AntiEntropy {
 
     /// Maximum origins that one peer may pull at a time; it requests the others later.
     private static final int MOST_PULLS = 4;
-
-    /// Maximum bytes that a frame takes in a message beside its own.
-    private static final int FRAME_OVERHEAD = 24;
 
     private final ReplicaId self;
     private final ExchangeLimits limits;
@@ -704,42 +704,36 @@ public final class AntiEntropy {
     private void sendAll(PeerFeed feed, Collection<Frame> frames, boolean brief) {
         var origin = feed.origin;
         var isForwarded = feed.isSubscribed() && !origin.equals(self);
-        for (var portion : portions(frames)) {
-            sentBounds.gave(feed.peer.id, origin, portion.getLast().last());
+        for (var portion : portions(feed.peer, origin, frames)) {
+            sentBounds.gave(feed.peer.id, origin, portion.last());
             out.send(
                     feed.peer.id.name(),
                     brief
-                            ? new PeerMessage.Brief(origin, portion)
-                            : new PeerMessage.Updates(origin, portion, false, isForwarded));
+                            ? new PeerMessage.Brief(origin, portion.frames(), portion.run())
+                            : new PeerMessage.Updates(
+                                    origin, portion.frames(), false, isForwarded, portion.run()));
         }
     }
 
     private void sendAnswer(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
-        var portions = portions(frames);
-        portions.forEach(portion -> sentBounds.gave(peer.id, origin, portion.getLast().last()));
-        if (!portions.isEmpty()) {
-            peer.answers.put(
-                    origin,
-                    new PeerExchange.Answer(portions.getLast().getLast().last(), transit.mark()));
+        var portions = portions(peer, origin, frames);
+        if (portions.isEmpty()) {
+            out.send(peer.id.name(), new PeerMessage.Updates(origin, List.of(), true));
+            return;
         }
-        var last = portions.isEmpty() ? List.<Frame>of() : portions.removeLast();
-        portions.forEach(portion ->
-                out.send(peer.id.name(), new PeerMessage.Updates(origin, portion, false)));
-        out.send(peer.id.name(), new PeerMessage.Updates(origin, last, true));
+        var last = portions.getLast().last();
+        sentBounds.gave(peer.id, origin, last);
+        peer.answers.put(origin, new PeerExchange.Answer(last, transit.mark()));
+        for (var portion : portions) {
+            var end = portion.last() == last;
+            out.send(
+                    peer.id.name(),
+                    new PeerMessage.Updates(origin, portion.frames(), end, false, portion.run()));
+        }
     }
 
-    /// The frames of each message.
-    private List<List<Frame>> portions(Collection<Frame> frames) {
-        var portions = new ArrayList<List<Frame>>();
-        var bytes = 0;
-        for (var frame : frames) {
-            if (portions.isEmpty() || bytes + frame.bytes().length() > limits.messageBytes()) {
-                portions.add(new ArrayList<>());
-                bytes = 0;
-            }
-            portions.getLast().add(frame);
-            bytes += frame.bytes().length() + FRAME_OVERHEAD;
-        }
-        return portions;
+    private List<Portion> portions(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
+        return Portion.of(
+                frames, limits.messageBytes(), counter -> out.runAt(peer.id, origin, counter));
     }
 }

@@ -43,12 +43,25 @@ public final class CausalBroadcast<P> {
         NO_ROOM,
         /// The [filter][#admitOnly] does not let it in.
         REFUSED,
+        /// It has not seen the stable events, so its origin has lost events that it had reported.
+        UNSEEN_STABLE,
         MALFORMED
     }
 
     /// Decodes a frame, given the end of its origin's stream before it.
     public interface Reader<P> {
         Decoded<Tagged<P>> read(Frame frame, Head before);
+    }
+
+    /// Knows the history that new transactions have to fit.
+    public interface History<P> {
+        /// The events that each further transaction of an origin must have seen.
+        VectorClock mustHaveSeen(ReplicaId origin);
+
+        void taken(Tagged<P> tagged);
+
+        /// The end of an origin's stream has moved by a merge or a drop.
+        void moved(ReplicaId origin);
     }
 
     /// A transaction that may be applied, with its bytes for the log.
@@ -74,6 +87,7 @@ public final class CausalBroadcast<P> {
     }
 
     private final Reader<P> reader;
+    private final History<P> history;
     private final long limit;
 
     private VectorClock delivered;
@@ -103,7 +117,9 @@ public final class CausalBroadcast<P> {
 
     /// @param heads the end of each origin's stream when this replica stopped
     /// @param limit maximum bytes of waiting transactions
-    public CausalBroadcast(Map<ReplicaId, Head> heads, Reader<P> reader, long limit) {
+    public CausalBroadcast(
+            Map<ReplicaId, Head> heads, Reader<P> reader, History<P> history, long limit) {
+        this.history = history;
         this.reader = reader;
         this.limit = limit;
         this.heads.putAll(heads);
@@ -186,6 +202,11 @@ public final class CausalBroadcast<P> {
         return queues.containsKey(origin);
     }
 
+    /// The waiting transactions of `origin`, in its order.
+    public List<Tagged<P>> waitingOf(ReplicaId origin) {
+        return waits(origin) ? queue(origin).stream().map(Delivery::tagged).toList() : List.of();
+    }
+
     public int waiting() {
         return queues.values().stream().mapToInt(Deque::size).sum();
     }
@@ -224,6 +245,7 @@ public final class CausalBroadcast<P> {
     private void takeIn(Tagged<P> tagged, Head head) {
         tails.put(tagged.first().replica(), head);
         dependencyCache.add(tagged);
+        history.taken(tagged);
     }
 
     /// Continues from the clock of a merged state, wherever that is further. Waiting transactions
@@ -236,6 +258,7 @@ public final class CausalBroadcast<P> {
                 delivered = delivered.with(origin, head.counter());
                 heads.put(origin, head);
                 dropCovered(origin, head);
+                history.moved(origin);
             }
         });
     }
@@ -332,6 +355,7 @@ public final class CausalBroadcast<P> {
             lacking.values().forEach(of -> of.values().forEach(waiting -> waiting.remove(origin)));
             ready.remove(origin);
             tails.put(origin, head(origin));
+            history.moved(origin);
         }
     }
 
@@ -342,6 +366,9 @@ public final class CausalBroadcast<P> {
             return Receipt.REFUSED;
         }
         if (!queues.containsKey(origin) && delivered.covers(tagged.after())) {
+            if (!hasSeenStable(tagged)) {
+                return Receipt.UNSEEN_STABLE;
+            }
             takeIn(tagged, delivery.head());
             advance(tagged, delivery.head());
             deliver.accept(delivery);
@@ -369,11 +396,20 @@ public final class CausalBroadcast<P> {
         return Receipt.WAITING;
     }
 
+    private boolean hasSeenStable(Tagged<P> tagged) {
+        return tagged.seen().covers(history.mustHaveSeen(tagged.first().replica()));
+    }
+
     /// Delivers the waiting transactions that lack nothing, and then those that waited for them.
+    /// One that has not seen the stable events is dropped, and refused when it is sent again.
     public void deliverWaiting(Consumer<Delivery<P>> deliver) {
         while (!ready.isEmpty() && hasTime.getAsBoolean()) {
             var origin = ready.remove();
             var queue = queue(origin);
+            if (!hasSeenStable(queue.getFirst().tagged())) {
+                drop(origin);
+                continue;
+            }
             var next = queue.remove();
             waitingBytes -= next.frame().weight();
             if (queue.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.clock.Dot;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -17,6 +18,9 @@ import java.util.TreeSet;
 
 /// A message between replicas. Any message may be lost, repeated or overtaken.
 public sealed interface PeerMessage {
+
+    /// Stands for the mark of a run that the sender does not know, or the receiver can't read.
+    int NO_RUN = 0;
 
     /// Whether the earlier release can read the message. If not, it is sent only to members that
     /// have announced this release.
@@ -108,7 +112,8 @@ public sealed interface PeerMessage {
     /// @param end whether this ends the answer to a [Pull]
     /// @param isForwarded whether the sender passes them on without having delivered them. It may
     ///   still drop them, so they count as sent by their origin. Format level 6
-    record Updates(ReplicaId origin, List<Frame> frames, boolean end, boolean isForwarded)
+    /// @param run the mark of the run to which the event before each frame belongs. Format level 8
+    record Updates(ReplicaId origin, List<Frame> frames, boolean end, boolean isForwarded, int run)
             implements PeerMessage {
         public Updates {
             frames = List.copyOf(frames);
@@ -117,13 +122,23 @@ public sealed interface PeerMessage {
         public Updates(ReplicaId origin, List<Frame> frames, boolean end) {
             this(origin, frames, end, false);
         }
+
+        public Updates(ReplicaId origin, List<Frame> frames, boolean end, boolean isForwarded) {
+            this(origin, frames, end, isForwarded, NO_RUN);
+        }
     }
 
     /// Transactions of the sender in brief frames, which name only direct dependencies. A receiver
     /// that can't restore the others requests the whole frames by a [Pull].
-    record Brief(ReplicaId origin, List<Frame> frames) implements PeerMessage {
+    ///
+    /// @param run as in [Updates]
+    record Brief(ReplicaId origin, List<Frame> frames, int run) implements PeerMessage {
         public Brief {
             frames = List.copyOf(frames);
+        }
+
+        public Brief(ReplicaId origin, List<Frame> frames) {
+            this(origin, frames, NO_RUN);
         }
     }
 
@@ -386,6 +401,27 @@ public sealed interface PeerMessage {
             this(of, count, runs, 0);
         }
     }
+
+    /// The run of the sender's last event of each member. Format level 8.
+    ///
+    /// @param asks whether the receiver has to answer with its own
+    /// @param marks the marks of those runs, except first runs
+    record LastRuns(boolean asks, VectorClock clock, NavigableMap<ReplicaId, Integer> marks)
+            implements PeerMessage {
+        public LastRuns {
+            marks = Collections.unmodifiableNavigableMap(new TreeMap<>(marks));
+        }
+    }
+
+    /// The sender refuses the receiver's history of an origin. Format level 8.
+    ///
+    /// @param at the origin, and a counter at or before which the histories differ
+    /// @param count the number of the origin's events that the sender has
+    /// @param runs the origin's latest runs there
+    /// @param isFinding false if the sender only answers the same claim of the receiver
+    /// @param isMember whether the receiver is a member for the sender
+    record Diverged(Dot at, long count, Bytes runs, boolean isFinding, boolean isMember)
+            implements PeerMessage {}
 
     /// The latest marks of the sender's [HashChains], by origin. Format level 2.
     record Chains(NavigableMap<ReplicaId, Chain> chains) implements PeerMessage {

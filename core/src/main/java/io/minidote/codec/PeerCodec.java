@@ -107,7 +107,7 @@ public final class PeerCodec {
     /// Bytes of the frames in a message, so that the buffer need not grow.
     private static int size(PeerMessage message) {
         var size = 0;
-        if (message instanceof PeerMessage.Updates(_, var frames, _, _)) {
+        if (message instanceof PeerMessage.Updates(_, var frames, _, _, _)) {
             for (var frame : frames) {
                 var bytes = frame.bytes().length() + 32;
                 size += bytes <= ByteWriter.LARGE ? bytes : 0;
@@ -139,17 +139,20 @@ public final class PeerCodec {
             }
             case PeerMessage.OfRoutes message -> RouteCodec.write(message, out);
             case PeerMessage.Updates updates when updates.isForwarded() -> {
+                HistoryCodec.writeRun(updates.run(), out);
                 out.writeByte(FORWARDED);
                 out.writeReplica(updates.origin());
                 writeFrames(updates.frames(), out);
             }
-            case PeerMessage.Updates(var origin, var frames, var end, _) -> {
+            case PeerMessage.Updates(var origin, var frames, var end, _, var run) -> {
+                HistoryCodec.writeRun(run, out);
                 out.writeByte(UPDATES);
                 out.writeReplica(origin);
                 out.writeBoolean(end);
                 writeFrames(frames, out);
             }
-            case PeerMessage.Brief(var origin, var frames) -> {
+            case PeerMessage.Brief(var origin, var frames, var run) -> {
+                HistoryCodec.writeRun(run, out);
                 out.writeByte(BRIEF);
                 out.writeReplica(origin);
                 writeFrames(frames, out);
@@ -281,6 +284,8 @@ public final class PeerCodec {
                 out.writeByte(CHAINS);
                 ChainCodec.write(chains, out);
             }
+            case PeerMessage.LastRuns runs -> HistoryCodec.write(runs, out);
+            case PeerMessage.Diverged claim -> HistoryCodec.write(claim, out);
             case PeerMessage.Accused() -> out.writeByte(ACCUSED);
             case PeerMessage.AskForClock(var round) -> {
                 out.writeByte(ASK_FOR_CLOCK);
@@ -357,8 +362,12 @@ public final class PeerCodec {
         }
         var from = in.readReplica();
         var cluster = in.readLong();
+        var run = HistoryCodec.readRun(in);
         var start = in.position();
         var kind = in.readByte();
+        if (run != PeerMessage.NO_RUN && kind != UPDATES && kind != BRIEF && kind != FORWARDED) {
+            throw in.malformed(start, "updates behind a run", "kind " + kind);
+        }
         return new Envelope(
                 from,
                 cluster,
@@ -370,7 +379,7 @@ public final class PeerCodec {
                         yield new PeerMessage.AskToJoin(in.readClock(), role);
                     }
                     case ASK_TO_JOIN -> new PeerMessage.AskToJoin(in.readClock());
-                    case UPDATES -> readUpdates(in);
+                    case UPDATES -> readUpdates(run, in);
                     case DELIVERED ->
                             new PeerMessage.Delivered(
                                     in.readClock(),
@@ -404,7 +413,7 @@ public final class PeerCodec {
                                     in.readBoolean(),
                                     (int) in.readVarint(Integer.MAX_VALUE, "a release's level"),
                                     in.readClock());
-                    case BRIEF -> readBrief(in);
+                    case BRIEF -> readBrief(run, in);
                     case ASK_FOR_RIGHTS -> readAskForRights(in);
                     case ACCEPTS ->
                             new PeerMessage.Accepts(
@@ -416,6 +425,8 @@ public final class PeerCodec {
                     case STRONG -> new PeerMessage.Strong(in.readReplica(), in.readBytes());
                     case ASK_FOR_SUBSCRIBERS -> new PeerMessage.AskForSubscribers();
                     case CHAINS -> new PeerMessage.Chains(ChainCodec.read(in));
+                    case HistoryCodec.LAST_RUNS -> HistoryCodec.readLastRuns(in);
+                    case HistoryCodec.DIVERGED -> HistoryCodec.readDiverged(in);
                     case ACCUSED -> new PeerMessage.Accused();
                     case ASK_FOR_CLOCK -> new PeerMessage.AskForClock(in.readLong());
                     case SHOWN_CLOCK -> new PeerMessage.ShownClock(in.readLong(), in.readClock());
@@ -444,7 +455,8 @@ public final class PeerCodec {
                     case HEALTH -> new PeerMessage.Health(in.readBoolean(), in.readText());
                     case FORWARDED -> {
                         var origin = in.readReplica();
-                        yield new PeerMessage.Updates(origin, readFrames(origin, in), false, true);
+                        yield new PeerMessage.Updates(
+                                origin, readFrames(origin, in), false, true, run);
                     }
                     case RouteCodec.REPORT -> RouteCodec.readReport(in);
                     case RouteCodec.OVERDUE ->
@@ -590,18 +602,18 @@ public final class PeerCodec {
                 : new PeerMessage.Pull(origin, from);
     }
 
-    private static PeerMessage readUpdates(CausalReader in) {
+    private static PeerMessage readUpdates(int run, CausalReader in) {
         var origin = in.readReplica();
         var end = in.readBoolean();
         var frames = readFrames(origin, in);
-        return end && frames.isEmpty() && origin.name().equals(PROBE)
+        return end && run == PeerMessage.NO_RUN && frames.isEmpty() && origin.name().equals(PROBE)
                 ? new PeerMessage.Echo(origin.incarnation())
-                : new PeerMessage.Updates(origin, frames, end);
+                : new PeerMessage.Updates(origin, frames, end, false, run);
     }
 
-    private static PeerMessage.Brief readBrief(CausalReader in) {
+    private static PeerMessage.Brief readBrief(int run, CausalReader in) {
         var origin = in.readReplica();
-        return new PeerMessage.Brief(origin, readFrames(origin, in));
+        return new PeerMessage.Brief(origin, readFrames(origin, in), run);
     }
 
     private static List<Frame> readFrames(ReplicaId origin, CausalReader in) {

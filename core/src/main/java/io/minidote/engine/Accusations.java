@@ -104,9 +104,6 @@ final class Accusations {
 
     /// The same for a fetched state.
     boolean admits(View theirs, ReplicaId donor) {
-        if (context.isForkedFrom(theirs, donor)) {
-            return false; // the donor's next greeting makes the claim
-        }
         var members = theirs.membership();
         return !members.isForgotten(context.self) && members.cutOff(context.delivered()).isEmpty()
                 || isUpheld(donor, "its state removes this replica");

@@ -23,17 +23,19 @@ import java.util.function.BiPredicate;
 /// sent again like any lost message.
 final class BriefFrames {
 
-    private record Held(ReplicaId from, Frame frame, boolean isWhole) {}
+    private record Held(ReplicaId from, Frame frame, int run, boolean isWhole) {}
 
     private enum Outcome {
         /// It was restored and handed on.
         DONE,
         WAITS,
-        /// It is a duplicate or malformed, or an earlier frame of its origin is missing.
+        /// It is a duplicate, malformed or of another run, or an earlier frame of its origin is
+        /// missing.
         USELESS
     }
 
     private final ReplicaContext context;
+    private final FalseHistories histories;
     private final BiPredicate<ReplicaId, Frame> receive;
 
     /// The waiting frames by origin, in its order; no queue is empty.
@@ -55,7 +57,11 @@ final class BriefFrames {
     private boolean fresh;
 
     /// @param receive takes in a whole frame from a peer, and returns whether it was new
-    BriefFrames(ReplicaContext context, BiPredicate<ReplicaId, Frame> receive) {
+    BriefFrames(
+            ReplicaContext context,
+            FalseHistories histories,
+            BiPredicate<ReplicaId, Frame> receive) {
+        this.histories = histories;
         this.context = context;
         this.receive = receive;
     }
@@ -84,10 +90,10 @@ final class BriefFrames {
     }
 
     /// @return whether any of them was new and has been taken in
-    boolean receive(ReplicaId from, List<Frame> frames) {
+    boolean receive(ReplicaId from, PeerMessage.Brief brief) {
         fresh = false;
-        for (var frame : frames) {
-            var one = new Held(from, frame, false);
+        for (var frame : brief.frames()) {
+            var one = new Held(from, frame, brief.run(), false);
             var outcome = held.containsKey(frame.first().replica()) ? Outcome.WAITS : expand(one);
             if (outcome == Outcome.WAITS) {
                 var _ = hold(one);
@@ -99,12 +105,12 @@ final class BriefFrames {
     /// Lets a whole frame wait, if earlier frames of its origin do. An origin sends both forms.
     ///
     /// @return whether the frame waits here
-    boolean holdBehind(ReplicaId from, Frame whole) {
+    boolean holdBehind(ReplicaId from, Frame whole, int run) {
         var first = whole.first();
         var isBehind =
                 held.containsKey(first.replica())
                         && first.counter() > context.broadcast.tail(first.replica()).counter() + 1;
-        return isBehind && hold(new Held(from, whole, true));
+        return isBehind && hold(new Held(from, whole, run, true));
     }
 
     /// @return whether there was room
@@ -146,7 +152,9 @@ final class BriefFrames {
     private Outcome expand(Held one) {
         var frame = one.frame();
         var tail = context.broadcast.tail(frame.first().replica());
-        if (frame.last() <= tail.counter() || frame.first().counter() > tail.counter() + 1) {
+        if (frame.last() <= tail.counter()
+                || frame.first().counter() > tail.counter() + 1
+                || !histories.continues(one.from(), frame, one.run())) {
             return Outcome.USELESS;
         }
         if (one.isWhole()) {

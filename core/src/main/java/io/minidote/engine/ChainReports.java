@@ -99,6 +99,10 @@ final class ChainReports {
                 && !context.compares(peer);
     }
 
+    boolean differs(ReplicaId peer) {
+        return !forks.getOrDefault(peer, Collections.emptyMap()).isEmpty();
+    }
+
     List<Faults.Fork> forks() {
         forks.keySet().removeIf(peer -> !context.membership().remains(peer));
         var all = new ArrayList<Faults.Fork>();

@@ -1,17 +1,19 @@
 package io.minidote.engine;
 
+import java.util.stream.Stream;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import java.time.Instant;
 
-/// The defences against faulty members: [HeldOrigins], [ChainReports], [Accusations] and
-/// [Expulsions].
+/// The defences against faulty members: [HeldOrigins], [FalseHistories], [ChainReports],
+/// [Accusations] and [Expulsions].
 final class FaultHandler {
 
     final HeldOrigins heldOrigins;
     final Accusations accusations;
+    final FalseHistories histories;
     final ChainReports chains;
     final Expulsions expulsions;
 
@@ -22,6 +24,7 @@ final class FaultHandler {
         this.context = context;
         heldOrigins = new HeldOrigins(context);
         accusations = new Accusations(context);
+        histories = new FalseHistories(context, accusations);
         chains = new ChainReports(context);
         expulsions = new Expulsions(context, writer);
         context.broadcast.admitOnly(
@@ -43,11 +46,18 @@ final class FaultHandler {
             nextRound = context.time.steady().plus(context.settings.limits().helloEvery());
             chains.send();
             accusations.tick();
+            histories.tick(chains::differs);
         }
     }
 
     Faults status() {
+        var held = Stream.concat(heldOrigins.all().stream(), histories.held().stream());
+        var forks =
+                Stream.concat(
+                        histories.forks().stream(),
+                        chains.forks().stream()
+                                .filter(it -> !context.conflicts.contains(it.peer())));
         return new Faults(
-                heldOrigins.all(), chains.forks(), accusations.disputes(), expulsions.refused());
+                held.toList(), forks.toList(), accusations.disputes(), expulsions.refused());
     }
 }

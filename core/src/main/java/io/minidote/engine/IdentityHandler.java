@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.context.ReplicaContext;
@@ -25,16 +24,18 @@ final class IdentityHandler {
     private final ReplicaContext context;
     private final Writer writer;
     private final Accusations accusations;
+    private final FalseHistories histories;
 
     private Instant nextLook = Instant.EPOCH;
 
     /// The stable own events at the latest search that found no record to remove.
     private long keptAt = -1;
 
-    IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
+    IdentityHandler(ReplicaContext context, Writer writer, FaultHandler faults) {
         this.context = context;
         this.writer = writer;
-        this.accusations = accusations;
+        accusations = faults.accusations;
+        histories = faults.histories;
     }
 
     /// Begins the comparison of a replica that starts with data.
@@ -148,10 +149,11 @@ final class IdentityHandler {
                     "%s has written without updates that it had reported to %s: this data is an earlier copy"
                             .formatted(context.self, member));
         } else {
-            context.identityCheck.passed(
-                    member, context.membership().isEdge(member), context.time.steady());
-            context.meet(member, VectorClock.EMPTY.with(context.self, theirs.count()));
-            if (context.life.isComplete() && context.delivered().total() < theirs.reported()) {
+            context.identityCheck.passed(member, context.time.steady());
+            if (theirs.count() > own) {
+                context.endEarlierCopy(member, theirs.count());
+            } else if (context.life.isComplete()
+                    && context.delivered().total() < theirs.reported()) {
                 context.endCopy(
                         "%s has reported %d updates to %s, but here only %d are known"
                                 .formatted(
@@ -164,14 +166,37 @@ final class IdentityHandler {
         }
     }
 
-    /// Starts over, unless other members contradict.
+    /// Handles the claim of a peer that the history of some origin is false here.
+    void diverged(ReplicaId peer, PeerMessage.Diverged claim) {
+        var yields = histories.received(peer, claim);
+        if (context.life.hasEnded() || !context.conflicts.contains(peer)) {
+            return;
+        }
+        var origin = claim.at().replica();
+        var why =
+                "%s refuses the history of %s here, at or before number %d: it was written on a restored or copied disk"
+                        .formatted(peer, origin, claim.at().counter());
+        if (!origin.equals(context.self)) {
+            if (yields) {
+                context.life.startOver(why);
+            }
+            return;
+        }
+        var common = Math.min(claim.count(), context.commonWith(RunHistory.read(claim.runs())));
+        if (context.delivered().get(context.self) > common) {
+            fork(peer, common, "it refuses the updates of this replica", why);
+        }
+    }
+
+    /// Starts over, unless other members contradict and the accusers are no majority.
     ///
     /// @param common the number of own events that the member has, too
     private void fork(ReplicaId member, long common, String claim, String why) {
-        context.identityCheck.accusedBy(member);
+        context.identityCheck.unreachable(member);
         if (context.membership().isEdge(member) && !context.settings.isEdge()) {
             overrule(member);
-        } else if (accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
+        } else if (histories.accusedBy(member)
+                || accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
             context.endCopy(why, OptionalLong.of(common));
         }
     }
@@ -185,7 +210,10 @@ final class IdentityHandler {
                 && accusations.isEmpty()
                 && context.removalDecision.hasListened()
                 && context.removalDecision.hearsMajority(membership)
-                && context.heardHubs().stream().noneMatch(context.identityCheck::isUncompared)
+                && context.heardHubs().stream()
+                        .noneMatch(hub ->
+                                !hub.equals(context.self)
+                                        && context.identityCheck.isUncompared(hub))
                 && writer.issue(new Transaction.Forgotten(edge)).isEmpty()) {
             context.note(
                     "forgetting %s: it has updates that this hub has lost with an earlier disk"

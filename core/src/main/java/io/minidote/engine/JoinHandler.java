@@ -36,6 +36,7 @@ final class JoinHandler {
     private final RemovalHandler removalHandler;
     private final PeerReports peerReports;
     private final UpgradeHandler upgradeHandler;
+    private final FalseHistories histories;
     private Instant nextStep = Instant.EPOCH;
 
     /// Whether this edge fetches a state as soon as a hub has told it the time.
@@ -46,7 +47,9 @@ final class JoinHandler {
             Writer writer,
             RemovalHandler removalHandler,
             PeerReports peerReports,
-            UpgradeHandler upgradeHandler) {
+            UpgradeHandler upgradeHandler,
+            FalseHistories histories) {
+        this.histories = histories;
         this.context = context;
         this.writer = writer;
         this.removalHandler = removalHandler;
@@ -137,14 +140,9 @@ final class JoinHandler {
                         envelope, hello, context.membership().cluster(), context.time.steady());
         if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
-            context.identityCheck.heard(
-                    from,
-                    hello.clock().get(context.self),
-                    !hello.clock().isEmpty(),
-                    context.time.steady());
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
-                context.identityCheck.passed(from, hello.role().isEdge(), context.time.steady());
+                context.identityCheck.passed(from, context.time.steady());
             }
         }
         if (news) {
@@ -163,7 +161,10 @@ final class JoinHandler {
         if (role.isEdge()) {
             context.send(replica.name(), context.time.machines().message());
         }
-        if (context.membership().contains(replica)) {
+        // A joiner would get the history of a copy, and then vouch for it.
+        if (context.membership().contains(replica)
+                || histories.isAccused()
+                || context.conflicts.contains(replica)) {
             return;
         }
         if (context.membership().cutOff(brings).isPresent() || context.isCutOff(brings)) {

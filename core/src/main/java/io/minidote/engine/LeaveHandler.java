@@ -51,7 +51,17 @@ final class LeaveHandler {
 
     /// @param donors the members whose state this replica could fetch afterwards
     void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
-        if (context.life.isComplete() && donors.isEmpty()) {
+        var opponent =
+                context.conflicts.all().keySet().stream()
+                        .filter(context.joinDecision::isCompleteHub)
+                        .findFirst();
+        if (opponent.isPresent() && !context.life.hasEnded() && !context.life.isLeaving()) {
+            // That hub takes no update from here, so the successor reissues them.
+            context.replyNow(request.id(), new Response.Left());
+            context.life.startOver(
+                    "an operator rebuilds %s, which has another history than %s"
+                            .formatted(context.self, opponent.get()));
+        } else if (context.life.isComplete() && donors.isEmpty()) {
             context.reply(
                     request.id(),
                     new Response.Refused(

@@ -155,6 +155,7 @@ final class MergeHandler {
     private boolean mayFetch(ReplicaId peer) {
         return context.life.phase() != Phase.EMPTY
                 && !faults.heldOrigins.contains(peer)
+                && !context.conflicts.contains(peer)
                 && !context.life.hasEnded();
     }
 
@@ -206,6 +207,7 @@ final class MergeHandler {
         }
         context.meet(donor, view.clock());
         if (!loaded.isWhole()) {
+            faults.histories.compareAgain(donor); // the header has no runs
             beginPause(donor, theirs);
             return;
         }
@@ -241,7 +243,7 @@ final class MergeHandler {
     private void mergeSlice(Merging current) {
         var view = current.theirs.view();
         var isFirst = ++slices == current.first;
-        if (!isWanted(view, current.donor) || startsOverAtCut(view)) {
+        if (!isWanted(current.theirs, true, current.donor) || startsOverAtCut(view)) {
             current.merge.abandon();
             discard(view);
             endMerge(!isFirst);
@@ -278,20 +280,22 @@ final class MergeHandler {
 
     /// Whether a state has news that this replica may accept. Own events are no such news: they
     /// show that the disk was restored, and a merge would hide that from the check of identity.
-    private boolean isWanted(View theirs, ReplicaId donor) {
+    private boolean isWanted(SavedState state, boolean isWhole, ReplicaId donor) {
+        var theirs = state.view();
         return !context.life.hasEnded()
                 && context.may(Work.ACCEPT_PEERS)
                 && !context.delivered().covers(theirs.clock())
                 && theirs.clock().get(context.self) <= context.delivered().get(context.self)
                 && mayTake(theirs, donor)
-                && faults.accusations.admits(theirs, donor);
+                && faults.accusations.admits(theirs, donor)
+                && faults.histories.admits(state, isWhole, donor);
     }
 
     private void discard(View theirs) {
         context.stateFetcher.discard(
                 context.delivered().covers(theirs.clock())
                         ? "its updates have arrived meanwhile"
-                        : "it does not match the present members");
+                        : "it does not match the members or the history here");
     }
 
     private void endMerge(boolean dropsDraft) {
@@ -372,14 +376,14 @@ final class MergeHandler {
         var view = current.theirs.view();
         if (current.isWaiting()
                 && (context.life.isLeaving()
-                        || !isWanted(view, current.donor)
+                        || !isWanted(current.theirs, false, current.donor)
                         || startsOverAtCut(view)
                         || startsOverBy(view))) {
             current.cancel();
             pause = null;
             turns.want(false);
             discard(view);
-        } else {
+        } else if (!current.isWaiting() || !faults.histories.awaitsAnswerOf(current.donor)) {
             current.advance(turns, failover, tooLarge);
         }
     }

@@ -46,6 +46,7 @@ final class PeerReports {
     private final ClientRequests clientRequests;
     private final ReissueFloor reissueFloor;
     private final RemovalHandler removalHandler;
+    private final FalseHistories histories;
     final SiteReports sites;
     final RelayedReports relayed;
     final StoredReports stored;
@@ -77,7 +78,8 @@ final class PeerReports {
             ClientRequests clientRequests,
             ReissueFloor reissueFloor,
             RemovalHandler removalHandler,
-            Accusations accusations) {
+            FaultHandler faults) {
+        histories = faults.histories;
         this.context = context;
         this.writer = writer;
         this.clientRequests = clientRequests;
@@ -86,13 +88,14 @@ final class PeerReports {
         quiet = new QuietLinks(context);
         forwarded = new ForwardedReports(context);
         adopted = new AdoptedStability(context);
-        sites = new SiteReports(context, accusations, quiet);
+        sites = new SiteReports(context, faults.accusations, quiet);
         relayed = new RelayedReports(context, quiet);
         stored = new StoredReports(context);
     }
 
     void connected(String peer) {
         context.connected.add(peer);
+        histories.reset(peer);
         quiet.reset(peer);
         sites.dropBase(peer);
         greet(peer);
@@ -109,6 +112,7 @@ final class PeerReports {
         context.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
                 .forEach(context.identityCheck::unreachable);
+        histories.reset(peer);
         context.transit.disconnected(peer);
         context.stateFetcher.disconnected(peer);
         context.antiEntropy().disconnected(peer);
@@ -244,6 +248,7 @@ final class PeerReports {
             context.send(peer, context.time.machines().message());
             tellRuns(peer);
         }
+        histories.greet(peer);
     }
 
     /// Reports without the usual pause, because this replica is about to stop.

@@ -71,7 +71,11 @@ final class RemoteApplier {
         this.context = context;
         this.removalHandler = removalHandler;
         this.peerReports = peerReports;
-        briefs = new BriefFrames(context, (from, frame) -> receive(from, Arrival.unread(frame)));
+        briefs =
+                new BriefFrames(
+                        context,
+                        faults.histories,
+                        (from, frame) -> receive(from, Arrival.unread(frame)));
     }
 
     long briefBytes() {
@@ -116,6 +120,9 @@ final class RemoteApplier {
     }
 
     void updates(ReplicaId from, PeerMessage.Updates updates) {
+        if (context.conflicts.contains(from)) {
+            return;
+        }
         var fresh = false;
         var arrivals = read(updates.frames());
         var isHeld = false;
@@ -125,10 +132,13 @@ final class RemoteApplier {
             if (i == fetched) {
                 fetched = fetch(arrivals, i);
             }
-            if (briefs.holdBehind(sender, arrivals.get(i).frame())) {
+            var frame = arrivals.get(i).frame();
+            if (briefs.holdBehind(sender, frame, updates.run())) {
                 isHeld = true;
-            } else {
+            } else if (faults.histories.continues(sender, frame, updates.run())) {
                 fresh |= receive(sender, arrivals.get(i));
+            } else {
+                break;
             }
         }
         if (!fresh && !isHeld && from.equals(updates.origin())) {
@@ -176,7 +186,7 @@ final class RemoteApplier {
     }
 
     void brief(ReplicaId from, PeerMessage.Brief brief) {
-        var fresh = briefs.receive(from, brief.frames());
+        var fresh = briefs.receive(from, brief);
         reportReceived(from, brief.origin(), false, fresh);
     }
 
@@ -220,7 +230,9 @@ final class RemoteApplier {
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (!context.may(Work.ACCEPT_PEERS) || !mayTake(from, frame)) {
+        if (!context.may(Work.ACCEPT_PEERS)
+                || context.conflicts.contains(from)
+                || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();
@@ -252,6 +264,7 @@ final class RemoteApplier {
                 context.antiEntropy().taken(frame);
             }
             case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}
+            case UNSEEN_STABLE -> faults.histories.unseen(from, frame);
             case MALFORMED -> {
                 faults.heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {

@@ -162,7 +162,9 @@ final class RemovalHandler {
                         : removalDecision.unknown(
                                 context.membership(),
                                 context.antiEntropy().peers(),
-                                context.joinDecision::isComplete);
+                                peer ->
+                                        context.joinDecision.isComplete(peer)
+                                                && !context.conflicts.contains(peer));
         unknownSince = unknown.map(_ -> unknownSince.orElse(context.time.steady()));
         if (unknownSince.filter(this::isLongAgo).isPresent()) {
             context.stateFetcher.begin(unknown.orElseThrow());

@@ -129,14 +129,21 @@ public final class Replica {
                         clientRequests,
                         reissueFloor,
                         removalHandler,
-                        faultHandler.accusations);
+                        faultHandler);
         absentEdges = new AbsentEdges(context, writer);
         foldHandler = new FoldHandler(context, writer);
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
-        joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
+        joinHandler =
+                new JoinHandler(
+                        context,
+                        writer,
+                        removalHandler,
+                        peerReports,
+                        upgradeHandler,
+                        faultHandler.histories);
         stateRequests = new StateRequests(context, comparisonHandler, joinHandler, peerReports);
-        identityHandler = new IdentityHandler(context, writer, faultHandler.accusations);
+        identityHandler = new IdentityHandler(context, writer, faultHandler);
         timeHandler = new TimeHandler(context, writer);
         remoteApplier =
                 new RemoteApplier(
@@ -597,6 +604,7 @@ public final class Replica {
     private void tick(Input.Tick tick) {
         context.pass(tick);
         context.identityCheck.tick(context.time.steady());
+        identityHandler.announceRun(); // before any duty issues an event of this run
         failover.tick();
         context.removalDecision.pass(context.time.steady());
         context.copies.tick();
@@ -638,9 +646,6 @@ public final class Replica {
             return;
         }
         context.removalDecision.heard(from);
-        if (envelope.cluster() == context.cluster()) {
-            context.identityCheck.met(from, context.time.steady());
-        }
         if (envelope.message() instanceof PeerMessage.YouAreForgotten(var told, var remaining)) {
             if (told.equals(context.self)) {
                 removalHandler.forgottenBy(envelope, remaining);
@@ -721,6 +726,8 @@ public final class Replica {
             case PeerMessage.AskForState ask -> stateRequests.asked(from, ask);
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
+            case PeerMessage.LastRuns runs -> faultHandler.histories.received(from, runs);
+            case PeerMessage.Diverged claim -> identityHandler.diverged(from, claim);
             case PeerMessage.Chains report -> faultHandler.chains.received(from, report);
             case PeerMessage.Accused() -> faultHandler.accusations.accused(from);
             case PeerMessage.TimeOfDay theirs -> timeHandler.received(from, theirs);

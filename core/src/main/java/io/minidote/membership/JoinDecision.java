@@ -220,6 +220,15 @@ public final class JoinDecision {
                         each.from().equals(replica) && each.hello().phase() == Phase.COMPLETE);
     }
 
+    public boolean isCompleteHub(ReplicaId replica) {
+        return isComplete(replica) && roleOf(replica.name()).filter(Role::isEdge).isEmpty();
+    }
+
+    /// Whether a replica has reported that it lacks its own join.
+    public boolean isJoining(ReplicaId replica) {
+        return hears(replica) && !isComplete(replica);
+    }
+
     /// Whether a complete hub of this cluster is heard whose join is missing in `membership`.
     public boolean hearsUnknownHub(Membership membership) {
         return heardIn(membership.cluster(), Phase.COMPLETE).stream()

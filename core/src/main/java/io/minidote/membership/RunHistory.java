@@ -1,5 +1,8 @@
 package io.minidote.membership;
 
+import java.util.Comparator;
+import java.util.TreeSet;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Key;
@@ -29,6 +32,12 @@ public record RunHistory(List<Run> runs) {
 
     public static final int MOST = 16;
 
+    /// The mark of a replica's first run, which it does not announce.
+    public static final int FIRST_RUN = 1;
+
+    /// A prime, so that each mark has at most four bytes as a varint.
+    private static final int MARKS = 268_435_399;
+
     private static final RunHistory NONE = new RunHistory(List.of());
 
     public RunHistory {
@@ -43,6 +52,10 @@ public record RunHistory(List<Run> runs) {
             key(ReplicaId replica) {
         return new Key<>(
                 Upgrade.BUCKET, Bytes.of("runs of " + replica), LastWriterWinsRegister.TYPE);
+    }
+
+    public static boolean isKey(Key<?, ?, ?> key, ReplicaId replica) {
+        return Upgrade.isAnnouncement(key) && key.equals(key(replica));
     }
 
     /// Reads the result of [#text]; no runs if it is malformed.
@@ -72,6 +85,30 @@ public record RunHistory(List<Run> runs) {
         var more = new ArrayList<>(runs);
         more.add(next);
         return new RunHistory(more.subList(Math.max(0, more.size() - MOST), more.size()));
+    }
+
+    /// The runs of both lists, which belong to one history.
+    public RunHistory and(RunHistory other) {
+        var all = new TreeSet<>(Comparator.comparingLong(Run::from));
+        all.addAll(runs);
+        all.addAll(other.runs);
+        return new RunHistory(new ArrayList<>(all));
+    }
+
+    /// A short form of the name of the run in which the replica issued an event, or
+    /// [PeerMessage#NO_RUN] if the list may have lost that run.
+    public int markAt(long counter) {
+        for (var i = runs.size() - 1; i >= 0; i--) {
+            if (runs.get(i).from() < counter) {
+                return FIRST_RUN + 1 + Math.floorMod(runs.get(i).name(), MARKS);
+            }
+        }
+        return runs.size() < MOST ? FIRST_RUN : PeerMessage.NO_RUN;
+    }
+
+    /// Whether two marks are known to stand for different runs.
+    public static boolean differ(int mark, int other) {
+        return mark != other && mark != PeerMessage.NO_RUN && other != PeerMessage.NO_RUN;
     }
 
     /// The number of events that two histories with these runs have in common, if both are longer.

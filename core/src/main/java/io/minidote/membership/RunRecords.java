@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -63,10 +62,7 @@ public final class RunRecords {
 
     /// All known runs. Those of earlier releases have no record, and are only in `latest`.
     public RunHistory with(RunHistory latest) {
-        var all = new TreeSet<>(Comparator.comparingLong(Run::from));
-        entries.forEach(entry -> all.add(entry.run()));
-        all.addAll(latest.runs());
-        return new RunHistory(new ArrayList<>(all));
+        return new RunHistory(entries.stream().map(Entry::run).toList()).and(latest);
     }
 
     /// The number of all events at the begin of the first run that follows these own events.

@@ -13,14 +13,26 @@ import java.util.TreeSet;
 public record Faults(
         List<Held> held, List<Fork> forks, List<Dispute> disputes, SortedSet<String> banned) {
 
-    /// An update that can't be decoded or applied. Later updates of its origin wait, and so do
-    /// those that depend on it.
-    public record Held(Dot update, String why) {}
+    /// An update that is refused, or can't be decoded or applied. Later updates of its origin wait,
+    /// and so do those that depend on it.
+    ///
+    /// @param isOfCopy whether a restored or copied disk is the cause
+    public record Held(Dot update, String why, boolean isOfCopy) {
+        public Held(Dot update, String why) {
+            this(update, why, false);
+        }
+    }
 
     /// A peer has other frames of an origin than this replica.
     ///
     /// @param upTo the origin, and a counter at or before which the frames differ
-    public record Fork(Dot upTo, ReplicaId peer) {}
+    /// @param isOfCopy whether a restored or copied disk is the cause. Then the two exchange no
+    ///   data
+    public record Fork(Dot upTo, ReplicaId peer, boolean isOfCopy) {
+        public Fork(Dot upTo, ReplicaId peer) {
+            this(upTo, peer, false);
+        }
+    }
 
     /// A peer has told this replica to start over, and members have contradicted it.
     public record Dispute(ReplicaId peer, String claim, List<ReplicaId> contradictedBy) {

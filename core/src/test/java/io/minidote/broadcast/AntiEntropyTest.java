@@ -61,6 +61,11 @@ class AntiEntropyTest {
                 waiting::contains,
                 new AntiEntropy.Out() {
                     @Override
+                    public int runAt(ReplicaId peer, ReplicaId origin, long counter) {
+                        return PeerMessage.NO_RUN;
+                    }
+
+                    @Override
                     public void send(String peer, PeerMessage message) {
                         out.add(peer + ": " + describe(message));
                     }
@@ -74,7 +79,7 @@ class AntiEntropyTest {
 
     private static String describe(PeerMessage message) {
         return switch (message) {
-            case PeerMessage.Updates(var origin, var frames, var end, _) ->
+            case PeerMessage.Updates(var origin, var frames, var end, _, _) ->
                     "%s %d..%d%s"
                             .formatted(
                                     origin.name(),

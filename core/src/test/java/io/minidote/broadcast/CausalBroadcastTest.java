@@ -31,10 +31,24 @@ class CausalBroadcastTest {
     private final Map<Bytes, Tagged<String>> meaning = new HashMap<>();
 
     private final List<String> delivered = new ArrayList<>();
+    private VectorClock stable = VectorClock.EMPTY;
     private CausalBroadcast<String> broadcast = receiver(100_000);
 
     private CausalBroadcast<String> receiver(long limit) {
-        return new CausalBroadcast<>(new TreeMap<>(), this::read, limit);
+        var history =
+                new CausalBroadcast.History<String>() {
+                    @Override
+                    public VectorClock mustHaveSeen(ReplicaId origin) {
+                        return stable;
+                    }
+
+                    @Override
+                    public void taken(Tagged<String> tagged) {}
+
+                    @Override
+                    public void moved(ReplicaId origin) {}
+                };
+        return new CausalBroadcast<>(new TreeMap<>(), this::read, history, limit);
     }
 
     private Decoded<Tagged<String>> read(Frame frame, Head before) {
@@ -74,6 +88,28 @@ class CausalBroadcastTest {
         assertThat(receive(cause)).isEqualTo(Receipt.DELIVERED);
         assertThat(delivered).containsExactly("cause", "effect");
         assertThat(broadcast.delivered()).isEqualTo(clock(1, 1, 0));
+        assertThat(broadcast.waitingBytes()).isZero();
+    }
+
+    @Test
+    void aTransactionWithoutTheStableEventsIsNeverDelivered() {
+        receive(frame("stable", A, 1, clock(0, 0, 0)));
+        var waiting = frame("waiting", B, 1, clock(0, 0, 1));
+        assertThat(receive(waiting)).isEqualTo(Receipt.WAITING);
+        var cause = frame("cause", C, 1, clock(0, 0, 0));
+        var next = frame("next", B, 1, clock(0, 1, 1));
+
+        broadcast.receive(
+                Arrival.unread(cause),
+                Long.MAX_VALUE,
+                delivery -> {
+                    delivered.add(delivery.tagged().payload());
+                    stable = clock(1, 0, 0);
+                });
+
+        assertThat(receive(next)).isEqualTo(Receipt.GAP);
+        assertThat(receive(waiting)).isEqualTo(Receipt.UNSEEN_STABLE);
+        assertThat(delivered).containsExactly("stable", "cause");
         assertThat(broadcast.waitingBytes()).isZero();
     }
 

@@ -430,6 +430,13 @@ class PeerCodecTest {
                         "3d0103623a31",
                         new PeerMessage.Removal(A, true, 6, VectorClock.EMPTY.with(A, 7)),
                         "6e010106010107",
+                        new PeerMessage.Updates(A, List.of(), true, false, 300),
+                        "82ac02" + "02010100",
+                        new PeerMessage.LastRuns(
+                                true, VectorClock.EMPTY.with(A, 7), new TreeMap<>(Map.of(A, 300))),
+                        "8301010107" + "0101ac02",
+                        new PeerMessage.Diverged(new Dot(A, 7), 9, Bytes.of("r"), true, false),
+                        "8401070901720100",
                         new PeerMessage.Accused(),
                         "2a")
                 .forEach((message, hex) -> {

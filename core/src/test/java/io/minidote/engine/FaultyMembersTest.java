@@ -53,9 +53,9 @@ class FaultyMembersTest extends RemovalScenario {
                     }
                     var content =
                             switch (message.content()) {
-                                case PeerMessage.Updates(var origin, var frames, var end, _) ->
+                                case PeerMessage.Updates(var origin, var frames, var end, _, _) ->
                                         new PeerMessage.Updates(origin, changed.apply(frames), end);
-                                case PeerMessage.Brief(var origin, var frames) ->
+                                case PeerMessage.Brief(var origin, var frames, _) ->
                                         new PeerMessage.Brief(origin, changed.apply(frames));
                                 case PeerMessage other -> other;
                             };

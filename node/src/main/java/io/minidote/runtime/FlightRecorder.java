@@ -140,7 +140,7 @@ final class FlightRecorder {
 
     private static Entry received(Envelope envelope) {
         return switch (envelope.message()) {
-            case PeerMessage.Updates(var origin, var frames, var end, _) ->
+            case PeerMessage.Updates(var origin, var frames, var end, _, _) ->
                     Entry.of(
                             "received from",
                             envelope.from(),
@@ -152,7 +152,7 @@ final class FlightRecorder {
                             "to",
                             frames.isEmpty() ? "-" : frames.getLast().last(),
                             end ? "the end" : "");
-            case PeerMessage.Brief(var origin, var frames) ->
+            case PeerMessage.Brief(var origin, var frames, _) ->
                     Entry.of(
                             "received from",
                             origin,

@@ -223,7 +223,8 @@ public final class Mailbox {
                                 updates.origin(),
                                 List.copyOf(frames.subList(from, to)),
                                 isLast && updates.end(),
-                                updates.isForwarded());
+                                updates.isForwarded(),
+                                updates.run());
                 offer(
                         new Input.Received(
                                 new Envelope(envelope.from(), envelope.cluster(), portion)),

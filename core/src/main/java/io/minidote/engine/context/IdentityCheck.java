@@ -4,11 +4,8 @@ import io.minidote.clock.ReplicaId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -37,30 +34,8 @@ public final class IdentityCheck {
 
     private final Set<ReplicaId> awaited = new TreeSet<>();
 
-    /// Maximum time for which a reachable member is waited for.
-    private static final Duration COMPARING = Duration.ofSeconds(10);
-
-    /// The members that have not compared since they were last unreachable, each with the end of
-    /// the wait for it.
-    private final Map<ReplicaId, Instant> uncompared = new TreeMap<>();
-
-    /// Whether any of these waits may have an end. That for an unreachable member has none.
-    private boolean hasEnds;
-
-    /// A member that knows this replica sends a comparison behind each greeting. After this number
-    /// of greetings none will come, even if one was lost.
-    private static final int GREETINGS = 3;
-
-    /// The uncompared members whose latest greeting had no event of this replica, each with the
-    /// number of greetings that are still awaited.
-    private final Map<ReplicaId, Integer> blank = new TreeMap<>();
-
-    /// The uncompared members that take this replica for a copy. They need no data to know it.
-    private final Set<ReplicaId> accusers = new TreeSet<>();
-
-    /// The members at the start, and the peers that have been heard since. It is empty once a
-    /// member has compared.
-    private final SortedSet<ReplicaId> met = new TreeSet<>();
+    /// The peers that have compared since they were last unreachable.
+    private final Set<ReplicaId> compared = new TreeSet<>();
 
     private Instant until = Instant.EPOCH;
     private Instant lastTick = Instant.EPOCH;
@@ -94,11 +69,10 @@ public final class IdentityCheck {
             Duration atMost,
             Instant now) {
         others.stream().filter(isAwaited).forEach(awaited::add);
-        others.forEach(this::unreachable);
-        met.addAll(others);
+        compared.clear();
         until = now.plus(atMost);
         lastTick = now;
-        isRunUnannounced = !others.isEmpty();
+        isRunUnannounced = true; // also alone: this may be a copy from before the first join
     }
 
     public boolean isRunUnannounced() {
@@ -110,63 +84,19 @@ public final class IdentityCheck {
     }
 
     public boolean isUncompared(ReplicaId member) {
-        return uncompared.containsKey(member);
+        return !compared.contains(member);
     }
 
     /// A member is unreachable. Meanwhile it may receive other updates from a copy of this replica.
     public void unreachable(ReplicaId member) {
-        uncompared.put(member, Instant.MAX);
-        blank.remove(member);
-    }
-
-    /// A member has found that this replica is a copy. It gets no data while that claim stands.
-    public void accusedBy(ReplicaId member) {
-        unreachable(member);
-        accusers.add(member);
-    }
-
-    /// A peer of this cluster has sent a message. An earlier copy of a disk doesn't know the
-    /// members that have joined since. So until one member has compared, each new peer has to
-    /// compare too.
-    public void met(ReplicaId peer, Instant now) {
-        if (!met.isEmpty() && met.add(peer)) {
-            uncompared.put(peer, now.plus(COMPARING));
-            hasEnds = true;
-        }
-    }
-
-    /// A member is reachable, and has to compare.
-    ///
-    /// @param count the number of this replica's events that the member has
-    /// @param hasData whether it has any events. Without them it can't compare
-    public void heard(ReplicaId member, long count, boolean hasData, Instant now) {
-        if (count == 0 && isUncompared(member)) {
-            blank.put(member, hasData ? Math.max(0, blank.getOrDefault(member, GREETINGS) - 1) : 0);
-        } else {
-            blank.remove(member);
-        }
-        uncompared.computeIfPresent(
-                member, (_, end) -> end.equals(Instant.MAX) ? now.plus(COMPARING) : end);
-        hasEnds |= isUncompared(member);
-    }
-
-    /// Whether a member may receive data before it has compared. Without an event of this replica
-    /// it may need that data to learn of this replica at all.
-    boolean isExempt(ReplicaId member) {
-        return isPassed()
-                && blank.getOrDefault(member, GREETINGS) == 0
-                && !accusers.contains(member);
+        compared.remove(member);
     }
 
     /// A member has compared: everything that it has of this replica is here.
-    ///
-    /// @param isEdge whether it is an edge, whose knowledge may be as old as a copy
-    public void passed(ReplicaId member, boolean isEdge, Instant now) {
-        if (!isEdge) {
-            met.clear();
+    public void passed(ReplicaId member, Instant now) {
+        if (compared.add(member)) {
+            compared.removeIf(it -> it.name().equals(member.name()) && !it.equals(member));
         }
-        uncompared.remove(member);
-        accusers.remove(member);
         if (awaited.remove(member)) {
             var soon = now.plus(AFTER_FIRST);
             until = soon.isBefore(until) ? soon : until;
@@ -203,10 +133,6 @@ public final class IdentityCheck {
             until = until.plus(Duration.between(lastTick, now).minus(LONGEST_TICK));
         }
         lastTick = now;
-        if (hasEnds) {
-            uncompared.values().removeIf(end -> !now.isBefore(end));
-            hasEnds = uncompared.values().stream().anyMatch(Instant.MAX::isAfter);
-        }
         if (!isNameInUse && !now.isBefore(until)) {
             awaited.clear();
         }

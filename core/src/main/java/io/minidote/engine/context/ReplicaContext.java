@@ -95,6 +95,8 @@ public final class ReplicaContext {
     public final StateFetcher stateFetcher;
     public final IdentityCheck identityCheck = new IdentityCheck();
     public final UnconfirmedExpiries unconfirmedExpiries = new UnconfirmedExpiries(this);
+    public final OriginRuns originRuns = new OriginRuns(this);
+    public final HistoryConflicts conflicts = new HistoryConflicts();
 
     /// Both are made after the replay.
     private Optional<AntiEntropy> antiEntropy = Optional.empty();
@@ -137,7 +139,8 @@ public final class ReplicaContext {
         this.settings = settings;
         life = new Life(self, settings.release(), lifeFacts);
         broadcast =
-                new CausalBroadcast<>(saved.heads(), this::read, settings.limits().waitingBytes());
+                new CausalBroadcast<>(
+                        saved.heads(), this::read, originRuns, settings.limits().waitingBytes());
         broadcast.deliverWaitingWhile(this::mayDeliverWaiting);
         Invariant.check(
                 broadcast.delivered().equals(saved.view().clock()),
@@ -509,12 +512,18 @@ public final class ReplicaContext {
         }
         return runs().isEmpty()
                 ? identityCheck.isRunUnannounced() && Capability.RETURNED_FLOORS.isIn(state.level())
-                : accepts(peer) || !membership().contains(peer);
+                : accepts(peer, Capability.EMPTY_RUNS) || !membership().contains(peer);
     }
 
-    /// Whether no data is sent to a peer yet, because this replica may be a copy.
+    /// Whether no data is sent to a peer, because this replica may be a copy. A peer without an
+    /// event of this replica, or without its own join, may need that data before it can compare.
     private boolean withholdsFrom(ReplicaId peer) {
-        return compares(peer) && !identityCheck.isExempt(peer) || identityCheck.copy().isPresent();
+        return identityCheck.copy().isPresent()
+                || conflicts.contains(peer)
+                || compares(peer)
+                        && (!identityCheck.isPassed()
+                                || antiEntropy().reported(peer).get(self) > 0
+                                        && !joinDecision.isJoining(peer));
     }
 
     /// This replica's own runs.
@@ -532,24 +541,23 @@ public final class ReplicaContext {
         return Math.max(runRecords().with(runs()).common(theirs), identityCheck.stableAtStart());
     }
 
-    /// Whether the state of an uncompared peer has other events of this replica under the same
-    /// dots. A merge would drop the runs of both, and so hide the fork from the comparison.
-    public boolean isForkedFrom(View theirs, ReplicaId peer) {
-        return compares(peer)
-                && Math.min(delivered().get(self), theirs.clock().get(self))
-                        > commonWith(RunHistory.read(theirs.read(RunHistory.key(self)).value()));
+    /// Handles the clock of a peer. Events of this replica that are missing here show a restored or
+    /// replaced disk. The peer's runs then tell whether this replica has used their dots again.
+    public void meet(ReplicaId peer, VectorClock clock) {
+        if (clock.get(self) > delivered().get(self)) {
+            identityCheck.unreachable(peer);
+            if (!compares(peer)) {
+                endEarlierCopy(peer, clock.get(self));
+            }
+        }
     }
 
-    /// Ends this replica if a peer knows events of it that are missing here: the disk was restored
-    /// or replaced. Its next event would have a dot that names another one already.
-    public void meet(ReplicaId peer, VectorClock clock) {
-        var known = clock.get(self);
-        if (known > delivered().get(self) && !compares(peer)) {
-            endCopy(
-                    "%s knows %s:%d, but here only %d are known"
-                            .formatted(peer, self, known, delivered().get(self)),
-                    OptionalLong.empty());
-        }
+    /// Ends this replica: its next event would have a dot that names another one at a peer.
+    public void endEarlierCopy(ReplicaId peer, long known) {
+        endCopy(
+                "%s knows %s:%d, but here only %d are known"
+                        .formatted(peer, self, known, delivered().get(self)),
+                OptionalLong.empty());
     }
 
     /// Ends this replica, because its data is a copy. An edge without an uplink does so later. Its
@@ -613,6 +621,13 @@ public final class ReplicaContext {
         @Override
         public void fetch(AntiEntropy.Fetch fetch) {
             outbox.emit(new Action.Fetch(fetch));
+        }
+
+        @Override
+        public int runAt(ReplicaId peer, ReplicaId origin, long counter) {
+            return accepts(peer, Capability.CHAINED_BATCHES)
+                    ? originRuns.markAt(origin, counter)
+                    : PeerMessage.NO_RUN;
         }
 
         @Override

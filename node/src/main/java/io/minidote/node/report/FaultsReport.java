@@ -15,6 +15,11 @@ import java.util.SequencedMap;
 /// @param unnamed the nodes whose certificates carry no name
 public record FaultsReport(Status replica, List<String> unnamed) {
 
+    private static final String CHOOSE_A_SIDE =
+            "An edge or a minority of the hubs starts over by itself. If this line stays, run"
+                    + " minidote rebuild at all members of one side, preferably the side of the"
+                    + " restored or copied node: they then repeat their own writes";
+
     /// @param about the origin of the updates, or the sender of the claim
     private record Finding(String kind, ReplicaId about, String text) {}
 
@@ -55,12 +60,14 @@ public record FaultsReport(Status replica, List<String> unnamed) {
                                 !peer.replica().equals(origin)
                                         && peer.clock().contains(held.update()));
         var wayOut =
-                isElsewhere
-                        ? "Other members have applied it: restart this node, or run minidote rebuild here"
-                        : "Restart with a release that can apply it"
-                                + (replica.membership().contains(origin)
-                                        ? ", or run minidote expel " + origin.name()
-                                        : "");
+                held.isOfCopy()
+                        ? "It comes from a restored or copied disk. " + CHOOSE_A_SIDE
+                        : isElsewhere
+                                ? "Other members have applied it: restart this node, or run minidote rebuild here"
+                                : "Restart with a release that can apply it"
+                                        + (replica.membership().contains(origin)
+                                                ? ", or run minidote expel " + origin.name()
+                                                : "");
         return "the updates of %s wait, and all that depend on them, because %s %s. %s"
                 .formatted(origin.name(), held.update(), held.why(), wayOut);
     }
@@ -68,6 +75,10 @@ public record FaultsReport(Status replica, List<String> unnamed) {
     /// A forgotten origin may have been a copied disk, whose successor must not be banned.
     static String text(Faults.Fork fork, Membership membership) {
         var origin = fork.upTo().replica();
+        if (fork.isOfCopy()) {
+            return "%s has another history of %s than this node, at or before number %d, because a restored or copied disk has written. No updates pass between the two. %s"
+                    .formatted(fork.peer().name(), origin, fork.upTo().counter(), CHOOSE_A_SIDE);
+        }
         var wayOut =
                 membership.isForgotten(origin)
                         ? "that replica is forgotten, so rebuild the members that differ"

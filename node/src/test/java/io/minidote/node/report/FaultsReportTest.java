@@ -32,4 +32,15 @@ class FaultsReportTest {
         assertThat(FaultsReport.text(fork, Membership.NONE)).contains("expel", "rebuild");
         assertThat(FaultsReport.text(fork, retired)).contains("rebuild").doesNotContain("expel");
     }
+
+    @Test
+    void aCopiedDiskNeedsTheRebuildOfOneSide() {
+        var fork =
+                new Faults.Fork(
+                        new Dot(new ReplicaId("till", 1), 3), new ReplicaId("hub", 2), true);
+
+        assertThat(FaultsReport.text(fork, Membership.NONE))
+                .contains("hub has another history of till", "minidote rebuild", "one side")
+                .doesNotContain("expel");
+    }
 }

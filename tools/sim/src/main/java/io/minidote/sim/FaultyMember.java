@@ -163,11 +163,12 @@ final class FaultyMember {
                                             var origin,
                                             var frames,
                                             var end,
-                                            var isForwarded) ->
+                                            var isForwarded,
+                                            var run) ->
                                     new PeerMessage.Updates(
-                                            origin, replaced(frames, text), end, isForwarded);
-                            case PeerMessage.Brief(var origin, var frames) ->
-                                    new PeerMessage.Brief(origin, replaced(frames, text));
+                                            origin, replaced(frames, text), end, isForwarded, run);
+                            case PeerMessage.Brief(var origin, var frames, var run) ->
+                                    new PeerMessage.Brief(origin, replaced(frames, text), run);
                             default -> message;
                         });
     }

@@ -244,7 +244,7 @@ class BrokenReplicationTest {
         @Override
         Input input(Input input) {
             if (input instanceof Input.Received(var envelope)
-                    && envelope.message() instanceof PeerMessage.Brief(var origin, var briefs)) {
+                    && envelope.message() instanceof PeerMessage.Brief(var origin, var briefs, _)) {
                 var frames = new ArrayList<Frame>();
                 for (var brief : briefs) {
                     var before = heads.getOrDefault(origin, Head.START);

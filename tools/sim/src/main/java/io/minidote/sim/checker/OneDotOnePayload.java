@@ -51,7 +51,7 @@ final class OneDotOnePayload extends Checker {
                 if (edges.contains(at.name())) {
                     requireSynced(at, envelope.message());
                 }
-                if (envelope.message() instanceof PeerMessage.Updates(_, var sent, _, _)) {
+                if (envelope.message() instanceof PeerMessage.Updates(_, var sent, _, _, _)) {
                     sent.forEach(this::look);
                 }
             }

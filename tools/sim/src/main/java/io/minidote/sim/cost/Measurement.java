@@ -337,10 +337,11 @@ public final class Measurement {
             from.overhead += sum(envelope.message()) == updates ? 0 : writtenBytes;
         }
         switch (envelope.message()) {
-            case PeerMessage.Updates(var origin, var frames, _, _)
+            case PeerMessage.Updates(var origin, var frames, _, _, _)
                     when origin.equals(envelope.from()) ->
                     node(origin.name()).countSent(frames);
-            case PeerMessage.Brief(var origin, var frames) -> node(origin.name()).countSent(frames);
+            case PeerMessage.Brief(var origin, var frames, _) ->
+                    node(origin.name()).countSent(frames);
             default -> {}
         }
         var node = node(to);
