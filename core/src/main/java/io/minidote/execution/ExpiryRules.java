@@ -1,5 +1,7 @@
 package io.minidote.execution;
 
+import io.minidote.crdt.Deletions;
+
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
@@ -299,9 +301,14 @@ final class ExpiryRules {
         return draft == null ? key.newest.lives() : !draft.state().lives().isEmpty();
     }
 
-    /// Whether an assignment has to keep a key's time to live: it alone does not change that.
+    /// Whether an assignment has to keep a key's time to live: it alone does not change that. An
+    /// expired key has none, although it may still show objects that never expire.
     private boolean keeps(OpenKey key) {
-        return key.seen.lives() && isUpgraded && said(key) == null && !types(key).isEmpty();
+        return key.seen.lives()
+                && isUpgraded
+                && said(key) == null
+                && !isOver(key)
+                && !types(key).isEmpty();
     }
 
     /// Completes the latest assignment. This precedes every step that could tell the difference.
@@ -373,6 +380,9 @@ final class ExpiryRules {
     /// life as expired. Content that is added to the key needs the life again. If the removal has
     /// arrived since an interactive transaction began, only its view has that life.
     private void renewLife(OpenKey key) {
+        if (key.draft(Deletions.TYPE) != null) {
+            return; // the request has deleted that life
+        }
         var due = (key.newest.lives() ? key.newest : key.seen).deadline();
         if (due > time.millis() && due <= told.millis()) {
             say(key, timed(key, new Expiry.Operation.ExpireAt(due)));

@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import io.minidote.crdt.Deletions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -169,6 +171,22 @@ class ExpiringTest extends ExpiringScenario {
         c.update(PERSIST);
         pass(200);
         everybodySees(SET, "[x]");
+    }
+
+    @Test
+    void aDeletionAfterAClockWasSetBackTakesTheLife() {
+        cluster.machines.values().forEach(machine -> machine.ahead = Duration.ofSeconds(30));
+        pass(2_000);
+        a.update(add("x"), expireIn(34_000));
+        pass(4_100);
+        cluster.machines.values().forEach(machine -> machine.ahead = Duration.ZERO);
+        cluster.isolate("c");
+        pass(15_000);
+        assertThat(a.value(SET)).hasToString("[x]");
+        var deletions = new Key<>(BUCKET, KEY, Deletions.TYPE);
+        a.update(new Change<>(deletions, Deletions.Operation.DELETE), add("y"));
+        assertThat(a.value(SET)).hasToString("[y]");
+        assertThat(a.value(EXPIRY)).hasToString("-1");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.minidote.engine;
 
+import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.StringValue;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -39,6 +42,22 @@ class ExpiringWritesTest extends ExpiringScenario {
         cluster.settle();
         everybodySees(SET, "[new]");
         assertThat(objects(a)).hasSize(2);
+    }
+
+    @Test
+    void anAssignmentAfterTheExpiryStaysBesideAnObjectThatNeverExpires() {
+        var string = new Key<>(BUCKET, KEY, StringValue.TYPE);
+        var lasting = new Key<>(BUCKET, KEY, GrowOnlySet.TYPE);
+        a.update(
+                new Change<>(lasting, new GrowOnlySet.Operation.Add(List.of(Bytes.of("g")))),
+                add("old"),
+                expireIn(1_000));
+        pass(1_000);
+        b.update(new Change<>(string, new StringValue.Operation.Assign(Bytes.of("new"))));
+        pass(200);
+        everybodySees(string, "new");
+        everybodySees(EXPIRY, "-1");
+        everybodySees(SET, "[]");
     }
 
     @Test
