@@ -130,6 +130,7 @@ public enum Count {
     NO_QUORUM,
     ENTRY_VOID,
     GROUP_RESTARTED,
+    MORTAL_UPDATED,
     SOLD,
     SOLD_OUT,
     SOLD_A_LITTLE_LATER,

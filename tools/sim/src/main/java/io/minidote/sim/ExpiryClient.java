@@ -106,6 +106,8 @@ final class ExpiryClient {
                 new Asker() {
                     @Override
                     public void answered(Response response) {
+                        run.tally.add(
+                                Count.MORTAL_UPDATED, response instanceof Response.Updated ? 1 : 0);
                         then.accept(response);
                     }
 

@@ -15,7 +15,7 @@ enum Feature {
     DOCUMENTS(40, "no item is lost"),
     DOCUMENT_CONFLICTS(25, "no update vanishes"),
     WHOLE_COPIES(20, Count.COPIED_IN_BULK),
-    EXPIRY(40, "lives end with their values"),
+    EXPIRY(40, Count.MORTAL_UPDATED),
     EVICTION(30, Count.EVICTED),
     MEMORY_LIMIT(30, Count.OUT_OF_MEMORY),
     MEMORY_LIMIT_FOR_PEERS(20, Count.PEERS_HELD_BACK),

@@ -56,7 +56,8 @@ final class NodeGroup implements Group.Host {
     }
 
     Input.Evaluate evaluation() {
-        return new Input.Evaluate(command -> Decision.read(command).intent(run.groups::era));
+        return new Input.Evaluate(
+                command -> run.recorded(Decision.read(command).intent(run.groups::era)));
     }
 
     /// Empty if the node runs no group, or has crashed.

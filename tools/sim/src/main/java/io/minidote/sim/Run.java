@@ -1,6 +1,11 @@
 package io.minidote.sim;
 
 import java.util.function.Consumer;
+import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
+import java.util.OptionalLong;
+import io.minidote.sim.model.Recording;
+
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.EdgeLayout;
@@ -56,6 +61,26 @@ final class Run {
                 checker.on(event);
             }
         }
+    }
+
+    /// The same request, whose operations the checkers get. An answer is about the first of a
+    /// batch.
+    Input.Request recorded(Event.Request request, Input.Request input) {
+        return Recording.around(
+                input,
+                (item, execution) -> {
+                    var number =
+                            item == 0 ? OptionalLong.of(request.number()) : OptionalLong.empty();
+                    tell(new Event.Ran(request.session(), number, execution));
+                });
+    }
+
+    /// The same for a command that the leader of strong keys runs.
+    Intent recorded(Intent command) {
+        return Recording.around(
+                command,
+                (_, execution) ->
+                        tell(new Event.Ran("a command", OptionalLong.empty(), execution)));
     }
 
     boolean hasFaultyMember() {

@@ -175,6 +175,9 @@ final class RunningNode {
         revisits = new Revisits(run, self, folder, log, snapshots);
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
         run.tell(new Event.MemoryLimited(self, settings.memory()));
+        if (settings.eviction().isOn()) {
+            run.tell(new Event.MayEvict(self, settings.eviction()::covers));
+        }
         if (run.has(Feature.CHANGE_FEED)) {
             follower = Optional.of(new FeedFollower(run, self));
         }
@@ -369,7 +372,7 @@ final class RunningNode {
         waiting.put(request.number(), new Waiting(request, asker));
         var number = new RequestNumber(request.number());
         var id = writer.map(busy -> busy.call(request.session(), it -> reply(number, it)));
-        take(input.apply(id.orElse(number), request.deadline()));
+        take(run.recorded(request, input.apply(id.orElse(number), request.deadline())));
     }
 
     void watch(VectorClock clock, Instant deadline, Predicate<WatchEvent> listener) {

@@ -1,6 +1,14 @@
 package io.minidote.sim;
 
-import static io.minidote.sim.BrokenReplicas.MANY_SEEDS;
+import io.minidote.base.Bytes;
+import io.minidote.replica.Change;
+import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Expiry;
+import java.util.function.Function;
+import io.minidote.state.Location;
+import io.minidote.crdt.Prepared;
+import java.util.stream.Stream;
+
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.publishing;
@@ -31,6 +39,11 @@ import io.minidote.sim.workload.Stock;
 import io.minidote.state.LostWrite;
 import io.minidote.state.View;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationHandler;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -80,13 +93,13 @@ class BrokenValuesTest {
                         });
         assertThatThrownBy(() -> MemberAwayTest.persistAtTheAbsentMember(broken))
                 .isInstanceOf(PromiseBroken.class)
-                .hasMessageContaining("nothing gone too early");
+                .hasMessageContainingAll("right values", "lacks the extension");
     }
 
     /// A view in which nothing is left of the set shows what there was before.
     @Test
     void whatADeletionHasEmptiedIsShownAgain() {
-        checker("deletions win")
+        checker("right values")
                 .from(4)
                 .notices(
                         breaking(real ->
@@ -237,12 +250,112 @@ class BrokenValuesTest {
 
     @Test
     void aTimeToLiveOutlastsItsValue() {
-        checker("lives end with their values").from(5).notices(livesAsBefore());
+        checker("right values").notices(livesAsBefore());
     }
 
+    /// A removal of the last content drops the life, too.
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
-        checker("no life is lost").within(MANY_SEEDS).from(124).notices(livesAsBefore());
+        checker("right values")
+                .from(36)
+                .notices(
+                        updating(_ ->
+                                (writing, change) -> {
+                                    var prepared = change.on(writing);
+                                    if (change.operation() instanceof AddWinsSet.Operation.Remove
+                                            && writing.types(
+                                                            change.key().bucket(),
+                                                            change.key().key())
+                                                    .isEmpty()) {
+                                        var life = Location.of(change.key()).expiry();
+                                        var _ = writing.update(life, new Expiry.Operation.Reset());
+                                    }
+                                    return prepared;
+                                }));
+    }
+
+    /// Every third update is acknowledged, but its changes to the random keys are dropped.
+    @Test
+    void changesOfAcknowledgedUpdatesAreDropped() {
+        var random = List.of(Bytes.of("0"), Bytes.of("1"));
+        checker("right values")
+                .in(seed -> SimulationOptions.of(SimulationOptions.DRAWN_FROM + seed))
+                .within(20)
+                .notices(
+                        updating(number ->
+                                (writing, change) ->
+                                        number % 3 == 0 && random.contains(change.key().bucket())
+                                                ? Prepared.nothing()
+                                                : change.on(writing)));
+    }
+
+    /// Only one type loses updates, and every replica agrees on the wrong value.
+    @ParameterizedTest
+    @MethodSource("types")
+    void updatesOfOneTypeAreDropped(String type) {
+        checker("right values")
+                .in(seed -> SimulationOptions.of(Setup.DOCUMENTS_FROM + seed))
+                .within(20)
+                .notices(
+                        updating(number ->
+                                (writing, change) ->
+                                        number % 3 == 0 && change.key().type().name().equals(type)
+                                                ? Prepared.nothing()
+                                                : change.on(writing)));
+    }
+
+    static Stream<String> types() {
+        return DataTypes.ALL.stream().map(entry -> entry.type().name());
+    }
+
+    private interface Updater extends BiFunction<Writing, Change<?, ?, ?>, Prepared<?>> {}
+
+    /// Replicas that carry out the operations of updates in another way.
+    ///
+    /// @param updaters gets the number of an update at its replica
+    private static Subject.Maker updating(IntFunction<Updater> updaters) {
+        return breaking(real ->
+                new Broken(real) {
+                    private int updates;
+
+                    @Override
+                    Input input(Input input) {
+                        return input
+                                                instanceof
+                                                Input.Update(
+                                                        var id,
+                                                        var atLeast,
+                                                        var until,
+                                                        var intent)
+                                        && !intent.facts().isOfMove()
+                                ? new Input.Update(
+                                        id, atLeast, until, with(intent, updaters.apply(++updates)))
+                                : input;
+                    }
+                });
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // an operation has the type of its key
+    private static Intent with(Intent intent, Updater updater) {
+        return through(
+                intent,
+                writing ->
+                        (_, method, arguments) ->
+                                method.getName().equals("update")
+                                        ? updater.apply(
+                                                writing,
+                                                new Change((Key) arguments[0], arguments[1]))
+                                        : method.invoke(writing, arguments));
+    }
+
+    private static Intent through(Intent intent, Function<Writing, InvocationHandler> handler) {
+        return intent.instead(writing ->
+                intent.on(
+                        (Writing)
+                                Proxy.newProxyInstance(
+                                        Writing.class.getClassLoader(),
+                                        new Class<?>[] {Writing.class},
+                                        handler.apply(writing))));
     }
 
     /// Replicas that write lives as the release before did, for clients that expect more.
@@ -263,16 +376,13 @@ class BrokenValuesTest {
     }
 
     private static Intent asIfUpgraded(Intent intent) {
-        return intent.instead(writing ->
-                intent.on(
-                        (Writing)
-                                Proxy.newProxyInstance(
-                                        Writing.class.getClassLoader(),
-                                        new Class<?>[] {Writing.class},
-                                        (_, method, arguments) ->
-                                                method.getName().equals("isUpgraded")
-                                                        ? true
-                                                        : method.invoke(writing, arguments))));
+        return through(
+                intent,
+                writing ->
+                        (_, method, arguments) ->
+                                method.getName().equals("isUpgraded")
+                                        ? true
+                                        : method.invoke(writing, arguments));
     }
 
     /// It goes on from the latest time it has ever been told. A majority would hide that.

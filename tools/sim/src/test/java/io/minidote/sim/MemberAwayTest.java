@@ -1,5 +1,8 @@
 package io.minidote.sim;
 
+import io.minidote.replica.Settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -148,6 +151,82 @@ class MemberAwayTest {
     @Test
     void aKeyStaysThatTheAbsentMemberHasMadePersist() {
         assertThatCode(() -> persistAtTheAbsentMember(Subject::real)).doesNotThrowAnyException();
+    }
+
+    /// A set lives for a day. c starts alone and two days ahead, and adds to it.
+    private static void addByAWrongClock(Subject.Maker maker) {
+        var key = new Mortal(Mortal.Kind.KEY, 0);
+        var due = DriftingClock.BEGINNING.plus(Duration.ofDays(1));
+        var life = key.say(new Expiry.Operation.ExpireAt(due.toEpochMilli()));
+        var create = Change.all(List.of(key.add(Bytes.of("old")), life));
+        var add = key.add(Bytes.of("new"));
+        run(
+                1,
+                maker,
+                (nodes, run, _) -> {
+                    var c = nodes.stream().toList().getLast();
+                    run.agenda.in(BEGIN - SECOND, () -> ask(nodes, 0, create));
+                    run.agenda.in(BEGIN + SECOND, () -> startAhead(c, run));
+                    run.agenda.in(
+                            BEGIN + 6 * SECOND, () -> ask(nodes, 2, Change.all(List.of(add))));
+                    run.agenda.in(BEGIN + 7 * SECOND, () -> c.network().healAll());
+                    run.agenda.in(
+                            END - SECOND,
+                            () ->
+                                    assertThat(
+                                                    nodes.stream()
+                                                            .map(node ->
+                                                                    node.published()
+                                                                            .read(add.key())
+                                                                            .value()
+                                                                            .toString()))
+                                            .containsOnly("[new, old]"));
+                });
+    }
+
+    private static void startAhead(SimulatedNode node, Run run) {
+        node.crash(false);
+        run.tell(new Event.ClockChanged());
+        run.tell(new Event.ClockHoursWrong(true));
+        run.tell(new Event.OnlyWrongClock(node.name()));
+        node.clock().jump(Duration.ofDays(2));
+        node.start();
+    }
+
+    @Test
+    void aClockThatIsAheadRemovesNothingAtOthers() {
+        addByAWrongClock(Subject::real);
+    }
+
+    /// Its replicas take two days for a usual difference between clocks.
+    @Test
+    void theModelNoticesARemovalByAnUnconfirmedClock() {
+        Subject.Maker broken =
+                (self, settings, saved) -> Subject.real(self, trustingClocks(settings), saved);
+        assertThatThrownBy(() -> addByAWrongClock(broken))
+                .isInstanceOf(PromiseBroken.class)
+                .hasMessageContainingAll("right values", "no majority has confirmed");
+    }
+
+    private static Settings trustingClocks(Settings usual) {
+        return new Settings(
+                usual.peers(),
+                usual.seeds(),
+                usual.startedOver(),
+                usual.freshCluster(),
+                usual.limits(),
+                Duration.ofDays(3),
+                usual.waitingRequests(),
+                usual.expectingRequests(),
+                usual.openTransactions(),
+                usual.openFor(),
+                usual.memory(),
+                usual.dedup(),
+                usual.watches(),
+                usual.expiring(),
+                usual.release(),
+                usual.eviction(),
+                usual.edges());
     }
 
     /// The others do not hear who is silent, so they wait for the member.

@@ -43,6 +43,11 @@ public abstract class Checker {
         require(holds, message, values);
     }
 
+    /// Counts checks that were made elsewhere, and have held.
+    protected final void count(int held) {
+        checks += held;
+    }
+
     /// Counts an excuse, as in `check(holds || excused(hasCause), …)`.
     ///
     /// @return its argument

@@ -1,5 +1,9 @@
 package io.minidote.sim.checker;
 
+import io.minidote.sim.model.Execution;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
@@ -135,6 +139,9 @@ public sealed interface Event {
     /// A replica starts with this limit.
     record MemoryLimited(ReplicaId at, MemoryLimit limit) implements Event {}
 
+    /// A replica starts as a cache for these buckets.
+    record MayEvict(ReplicaId at, Predicate<Bytes> buckets) implements Event {}
+
     /// A message leaves for another site, in a run without faults.
     record Crossed(String fromSite, String toSite, Envelope envelope) implements Event {}
 
@@ -201,6 +208,11 @@ public sealed interface Event {
     /// @param view what it had published then
     record Revisited(ReplicaId at, View view, PointInTime then, TimeTravel.Found found)
             implements Event {}
+
+    /// A replica has run the operations of a client. It may yet refuse or lose them.
+    ///
+    /// @param request its number, if the answer to that request is about these operations
+    record Ran(String client, OptionalLong request, Execution execution) implements Event {}
 
     record Asked(ReplicaId at, Request request) implements Event {}
 

@@ -1,35 +1,26 @@
 package io.minidote.sim.checker;
 
-import io.minidote.base.Bytes;
-import io.minidote.broadcast.Tagged;
-import io.minidote.clock.Dot;
-import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
-import io.minidote.crdt.AddWinsSet;
-import io.minidote.replica.Response;
-import io.minidote.sim.workload.Mark;
-import io.minidote.transaction.Transaction;
-import java.util.ArrayList;
+import io.minidote.sim.model.Durability;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import io.minidote.sim.model.Mismatch;
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Response;
+import io.minidote.clock.VectorClock;
 
 /// Acknowledged updates survive a crash.
 ///
 /// Looked at: what a replica has after a restart, against everything it had ever answered before;
-/// and in the end, at every replica, the mark of every acknowledged update. Of a lost disk, what no
-/// other disk had is excused, and what a forgotten replica did alone and an operator is told of.
+/// and in the end, at every replica, every acknowledged transaction. Of a lost disk, what no other
+/// disk had is excused, and what a forgotten replica did alone and an operator is told of.
+/// [RightValues] requires the values of the transactions that a replica has.
 final class P6Durable extends Checker {
 
     /// The clocks of all that each replica has answered.
     private final Map<ReplicaId, VectorClock> answered = new HashMap<>();
 
-    /// The last dot of the transaction that left a mark.
-    private final Map<Bytes, Dot> issued = new HashMap<>();
-
-    /// The acknowledged marks that nothing excuses.
-    private final Map<Mark, Dot> acknowledged = new LinkedHashMap<>();
+    private final Durability writes = new Durability();
 
     /// Replicas whose disk is gone, with how many of their dots were elsewhere.
     private final Map<ReplicaId, Long> lost = new HashMap<>();
@@ -40,24 +31,19 @@ final class P6Durable extends Checker {
 
     @Override
     public void on(Event event) {
+        try {
+            judge(event);
+        } catch (Mismatch mismatch) {
+            check(false, "%s", String.valueOf(mismatch.getMessage()));
+        }
+    }
+
+    private void judge(Event event) {
         switch (event) {
-            case Event.SectionAppended(var at, var tagged) -> {
-                if (tagged.first().replica().equals(at)) {
-                    remember(tagged);
-                }
-            }
-            case Event.Answered(var at, var request, Response.Updated(var clock, _), _) -> {
+            case Event.SectionAppended(var at, var tagged) -> writes.logged(at, tagged);
+            case Event.Answered(var at, _, Response.Updated(var clock, _), _) -> {
                 answered.merge(at, clock, VectorClock::join);
-                for (var mark : request.marks()) {
-                    var dot = issued.get(mark.element());
-                    check(
-                            dot != null && clock.contains(dot),
-                            "%s acknowledged %s at %s, which does not have it",
-                            at,
-                            mark.element(),
-                            clock);
-                    acknowledged.put(mark, dot);
-                }
+                writes.answered(at, clock);
             }
             case Event.Answered(var at, _, Response.Covered(var view), _) ->
                     answered.merge(at, view.clock(), VectorClock::join);
@@ -81,24 +67,9 @@ final class P6Durable extends Checker {
                 excuse(elsewhere);
             }
             case Event.SetAside(_, var elsewhere) -> excuse(elsewhere);
-            case Event.PutAside(_, var of, var from, var to) ->
-                    acknowledged
-                            .values()
-                            .removeIf(dot ->
-                                    dot.replica().equals(of)
-                                            && dot.counter() >= from
-                                            && dot.counter() <= to);
-            case Event.Ended(var outcomes, _) ->
-                    acknowledged.forEach((mark, dot) -> {
-                        for (var outcome : outcomes) {
-                            check(
-                                    mark.in(outcome.view()),
-                                    "%s was acknowledged as %s, and is not at %s in the end",
-                                    mark.element(),
-                                    dot,
-                                    outcome.at());
-                        }
-                    });
+            case Event.PutAside(_, var of, var from, var to) -> excused(writes.list(of, from, to));
+            case Event.Healed(var outcomes, _) -> compare(outcomes);
+            case Event.Ended(var outcomes, _) -> compare(outcomes);
             default -> {}
         }
     }
@@ -107,28 +78,10 @@ final class P6Durable extends Checker {
     /// that.
     private void excuse(VectorClock elsewhere) {
         lost.replaceAll((gone, kept) -> Math.min(kept, elsewhere.get(gone)));
-        acknowledged
-                .values()
-                .removeIf(dot -> lost.getOrDefault(dot.replica(), Long.MAX_VALUE) < dot.counter());
+        lost.forEach((gone, kept) -> excused(writes.lose(gone, kept)));
     }
 
-    /// A mark goes by the latest transaction that leaves it: another may reissue its own.
-    private void remember(Tagged<Transaction> tagged) {
-        for (var element : elements(tagged)) {
-            issued.put(element, tagged.last());
-            acknowledged.replaceAll(
-                    (mark, dot) -> mark.element().equals(element) ? tagged.last() : dot);
-        }
-    }
-
-    private static List<Bytes> elements(Tagged<Transaction> tagged) {
-        var elements = new ArrayList<Bytes>();
-        for (var effect : tagged.payload().effects()) {
-            if (effect.key().equals(Mark.set(Mark.ALL))
-                    && effect.effect() instanceof AddWinsSet.Operation.Add(var added)) {
-                elements.addAll(added);
-            }
-        }
-        return elements;
+    private void compare(List<Event.Outcome> outcomes) {
+        outcomes.forEach(outcome -> count(writes.compare(outcome.at(), outcome.view().clock())));
     }
 }

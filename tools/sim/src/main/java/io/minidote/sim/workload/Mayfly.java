@@ -2,7 +2,6 @@ package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
@@ -10,9 +9,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Writing;
-import io.minidote.state.View;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// Short-lived data that clients write, change, remove and let expire, as Redis commands do.
 public enum Mayfly {
@@ -52,11 +49,6 @@ public enum Mayfly {
         this.inField = inField;
     }
 
-    /// Reads one object, of a view or of a transaction.
-    private interface Reader {
-        <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key);
-    }
-
     private Bytes named() {
         return Bytes.of(name());
     }
@@ -69,62 +61,11 @@ public enum Mayfly {
         return new Field<>(named(), StringValue.TYPE);
     }
 
-    private StringValue string(Reader reader) {
-        return inField ? reader.read(MAP).get(stringField()) : reader.read(string());
-    }
-
-    private boolean exists(Reader reader) {
-        return this == MEMBERS ? reader.read(SET).exists() : string(reader).exists();
-    }
-
     public boolean exists(Writing writing) {
-        return exists(
-                new Reader() {
-                    @Override
-                    public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-                        return writing.read(key);
-                    }
-                });
-    }
-
-    private static Reader of(View view) {
-        return new Reader() {
-            @Override
-            public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-                return view.read(key);
-            }
-        };
-    }
-
-    public boolean exists(View view) {
-        return exists(of(view));
-    }
-
-    /// Empty where there is none.
-    public Bytes value(View view) {
-        return string(of(view)).value();
-    }
-
-    /// When it expires; nothing where it never does.
-    public OptionalLong due(View view) {
-        return inField
-                ? view.read(MAP).get(new Field<>(named(), Expiry.TYPE)).due()
-                : view.read(new Key<>(BUCKET, named(), Expiry.TYPE)).due();
-    }
-
-    /// What an effect assigns to it; empty where it does something else.
-    public Bytes assigned(Key<?, ?, ?> key, Object effect) {
-        return switch (effect) {
-            case StringValue.Effect.Assign(var bytes, _) when !inField && key.equals(string()) ->
-                    bytes;
-            case RecursiveResetMap.Effect.Update(
-                            Field.Effect<?, ?, ?>(
-                                    var field,
-                                    StringValue.Effect.Assign(var bytes, _)))
-                    when inField && key.equals(MAP) && field.equals(stringField()) ->
-                    bytes;
-            default -> Bytes.EMPTY;
-        };
+        if (this == MEMBERS) {
+            return writing.read(SET).exists();
+        }
+        return (inField ? writing.read(MAP).get(stringField()) : writing.read(string())).exists();
     }
 
     public Change<?, ?, ?> update(StringValue.Operation operation) {

@@ -9,7 +9,6 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import java.util.List;
-import java.util.Optional;
 
 /// An object to which clients only add, with an expiry: everything that leaves it has expired.
 ///
@@ -34,15 +33,6 @@ public record Mortal(Kind kind, long number) {
 
     private Bytes name() {
         return Bytes.of(number);
-    }
-
-    /// What a change of a key, or of a field of the map, is about.
-    public static Optional<Mortal> of(Key<?, ?, ?> key, Optional<Bytes> field) {
-        if (!key.bucket().equals(BUCKET)) {
-            return Optional.empty();
-        }
-        var kind = key.type() == RecursiveResetMap.TYPE ? Kind.FIELD : Kind.KEY;
-        return Optional.of(new Mortal(kind, field.orElse(key.key()).integer().orElseThrow()));
     }
 
     public Change<?, ?, ?> add(Bytes element) {

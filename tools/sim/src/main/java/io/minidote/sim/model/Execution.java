@@ -1,0 +1,82 @@
+package io.minidote.sim.model;
+
+import java.util.stream.Collectors;
+
+import io.minidote.clock.Dot;
+import io.minidote.transaction.Effect;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Key;
+import java.util.LinkedHashMap;
+import java.util.List;
+import io.minidote.state.Location;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a client's request that has ended without a refusal. It may never be committed.
+///
+/// @param first the dot of its transaction, if it gets one
+/// @param now content that expires by this time, in milliseconds, does not exist for it
+/// @param isInteractive whether it reads a view, which may be older than the data of its replica
+/// @param isStrong whether the group of strong keys has run it
+/// @param isUpgraded whether every member knows the times of lives
+public record Execution(
+        Dot first,
+        long now,
+        boolean isInteractive,
+        boolean isStrong,
+        boolean isUpgraded,
+        List<Step> steps) {
+
+    /// An operation, and what its client could see.
+    ///
+    /// @param effect null if the replica has said that it changes nothing
+    /// @param sawContent whether the key had an object that can expire
+    /// @param isStrong whether the key is strong
+    /// @param before the value of a list or document before the operation; else null
+    /// @param after the same after the operation
+    public record Step(
+            Key<?, ?, ?> key,
+            Object operation,
+            @Nullable Object effect,
+            boolean sawContent,
+            boolean isStrong,
+            @Nullable Object before,
+            @Nullable Object after) {
+
+        Location location() {
+            return Location.of(key);
+        }
+    }
+
+    /// Whether a transaction at its dot can be its own. The replica may have refused it afterwards,
+    /// and used the dot to remove content or to hand over rights.
+    boolean fits(List<Effect<?, ?, ?>> logged) {
+        var keys = steps.stream().map(Step::location).collect(Collectors.toSet());
+        if (!logged.stream().allMatch(effect -> keys.contains(Location.of(effect.key())))
+                || logged.isEmpty()
+                || steps.stream().allMatch(step -> step.effect == null)) {
+            return false;
+        }
+        var last = new LinkedHashMap<Location, Step>();
+        steps.stream()
+                .filter(step -> step.key.type() != Expiry.TYPE)
+                .forEach(step -> last.put(step.location(), step));
+        return !logged.stream().allMatch(Removals::needsNoClient)
+                || last.values().stream().allMatch(step -> isLogged(step, logged));
+    }
+
+    private static boolean isLogged(Step step, List<Effect<?, ?, ?>> logged) {
+        var effect = step.effect;
+        return effect == null
+                || logged.stream()
+                        .anyMatch(each ->
+                                each.key().equals(step.key)
+                                        && each.effect().getClass() == effect.getClass());
+    }
+
+    /// The number of its effects in a transaction. Several leaders may have used the same dot.
+    long likeness(List<Effect<?, ?, ?>> logged) {
+        return steps.stream()
+                .filter(step -> logged.stream().anyMatch(it -> it.effect().equals(step.effect)))
+                .count();
+    }
+}

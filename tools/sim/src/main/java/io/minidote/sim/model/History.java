@@ -1,0 +1,90 @@
+package io.minidote.sim.model;
+
+import java.util.ArrayList;
+import io.minidote.base.Bytes;
+import java.util.Collection;
+import java.util.function.Function;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The updates of one object that count for a reader. Each follows those that it has seen.
+record History(List<Update> updates) {
+
+    static final History EMPTY = new History(List.of());
+
+    Stream<Update> stream() {
+        return updates.stream();
+    }
+
+    boolean isEmpty() {
+        return updates.isEmpty();
+    }
+
+    /// The updates with such an operation.
+    History of(Predicate<Object> operation) {
+        return where(update -> operation.test(update.operation()));
+    }
+
+    History of(Class<?> operation) {
+        return of(operation::isInstance);
+    }
+
+    History where(Predicate<Update> condition) {
+        var some = new ArrayList<Update>();
+        for (var update : updates) {
+            if (condition.test(update)) {
+                some.add(update);
+            }
+        }
+        return new History(some);
+    }
+
+    /// Whether one of its updates has seen this one.
+    boolean saw(Update update) {
+        for (var later : updates.reversed()) {
+            if (later.commit().number < update.commit().number) {
+                return false;
+            } else if (later.saw(update)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The updates that none of the others has seen.
+    History unseenBy(History others) {
+        return others.isEmpty() ? this : where(update -> !others.saw(update));
+    }
+
+    /// The updates that no later one has seen.
+    History latest() {
+        return unseenBy(this);
+    }
+
+    Optional<Update> newest() {
+        return stream().max(Update.BY_TIME);
+    }
+
+    <O> Stream<O> operations(Class<O> kind) {
+        return stream().map(Update::operation).filter(kind::isInstance).map(kind::cast);
+    }
+
+    /// The history of each element that an operation names.
+    Map<Bytes, History> byElement(Function<Object, Collection<Bytes>> elements) {
+        var each = new HashMap<Bytes, History>();
+        for (var update : updates) {
+            for (var element : elements.apply(update.operation())) {
+                var own =
+                        each.computeIfAbsent(element, _ -> new History(new ArrayList<>(2))).updates;
+                if (own.isEmpty() || Update.BY_DOT.compare(own.getLast(), update) != 0) {
+                    own.add(update);
+                }
+            }
+        }
+        return each;
+    }
+}

@@ -1,0 +1,170 @@
+package io.minidote.sim.model;
+
+import java.util.stream.Stream;
+
+import io.minidote.transaction.Transaction;
+
+import java.util.BitSet;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.DisableWinsFlag;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.JsonDocument;
+import java.util.Map;
+import io.minidote.crdt.RemoveWinsSet;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.TwoPhaseSet;
+
+/// The rule for a reissue: it has the result that its original would have if it arrived now.
+///
+/// docs/consistency.md names the conflicts that a forgotten replica can't win or lose as after a
+/// healed partition. An object with such a conflict keeps the result of the reissue.
+record Reissues(Commits commits) {
+
+    void judge(Commit reissue, Transaction.Reissued transaction) {
+        var original = reissue.original;
+        var isThere =
+                original.issues.stream()
+                        .anyMatch(it -> it.number != reissue.number && reissue.saw(it));
+        if (transaction.effects().isEmpty()
+                && (!reissue.isReissue()
+                        || isThere
+                        || original.isListed
+                        || original.hasId && transaction.once().isEmpty())) {
+            return; // it only tells that nothing is missing; a client may have repeated its request
+        } else if (!reissue.isReissue() || isThere) {
+            throw new Mismatch(
+                    "%s repeats a transaction that %s",
+                    reissue, isThere ? "its replica has" : "no log has had");
+        }
+        var late = arrive(reissue, new BitSet());
+        var sparing = original.expiries.isEmpty() ? late : arrive(reissue, original.expiries);
+        var objects =
+                Stream.concat(original.changes.stream(), reissue.changes.stream())
+                        .map(change -> Map.entry(change.place(), change.type()))
+                        .distinct()
+                        .toList();
+        for (var object : objects) {
+            var place = object.getKey();
+            var type = object.getValue();
+            // Content that had only looked expired stays. That is certain if the clock was far
+            // ahead.
+            if (!hasExpiries(original, place.key())
+                    || type != Expiry.TYPE && !isSame(place, type, reissue, sparing)) {
+                compare(place, type, reissue, mustSpare(original, place) ? sparing : late);
+            }
+        }
+    }
+
+    /// The original as a transaction that arrives now.
+    ///
+    /// @param without the indexes of the changes that it leaves out
+    private Commit arrive(Commit reissue, BitSet without) {
+        var original = reissue.original;
+        var seen = reissue.before();
+        reissue.before().stream()
+                .filter(it -> !hasSeen(original, commits.get(it)))
+                .forEach(seen::clear);
+        var late = commits.imagined(reissue.first, original.time, seen);
+        late.author = "the original";
+        for (var i = without.nextClearBit(0);
+                i < original.changes.size();
+                i = without.nextClearBit(i + 1)) {
+            var change = original.changes.get(i);
+            change.place().add(change.type(), late.update(change.update().operation(), null));
+        }
+        return late;
+    }
+
+    private static boolean hasExpiries(Commit original, Place key) {
+        return original.expiries.stream()
+                .anyMatch(it -> original.changes.get(it).place().key().equals(key));
+    }
+
+    /// An assignment replaces the content of its key under a right clock, too.
+    private static boolean mustSpare(Commit original, Place place) {
+        return (original.tooEarly.contains(place) || original.tooEarly.contains(place.key()))
+                && original.changes.stream()
+                        .noneMatch(it ->
+                                it.place().equals(place.key())
+                                        && it.update().operation()
+                                                instanceof StringValue.Operation.Assign);
+    }
+
+    private static Reader healed(Commit reissue, Commit late) {
+        var commits = reissue.before();
+        commits.set(late.number);
+        return new Reader(commits, Reader.BEFORE_ALL);
+    }
+
+    private static boolean isSame(
+            Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
+        return type != Deletions.TYPE
+                && value(healed(reissue, late), place, type)
+                        .equals(value(new Reader(reissue.past, Reader.BEFORE_ALL), place, type));
+    }
+
+    /// A reissue that the original had seen counts under each of its dots.
+    private static boolean hasSeen(Commit original, Commit other) {
+        return other.original.issues.stream().anyMatch(original::saw);
+    }
+
+    private void compare(Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
+        var healed = healed(reissue, late);
+        if (type == Deletions.TYPE || hasStatedConflict(place, type, late, healed)) {
+            return;
+        }
+        var expected = value(healed, place, type);
+        var found = value(new Reader(reissue.past, Reader.BEFORE_ALL), place, type);
+        if (!expected.equals(found)) {
+            var both = (BitSet) reissue.past.clone();
+            both.set(late.number);
+            throw new Mismatch(
+                    "%s changes the %s at %s otherwise than its original%n  expected: %s%n  found:    %s%n%s",
+                    reissue,
+                    type.name(),
+                    place,
+                    Reader.brief(expected),
+                    Reader.brief(found),
+                    new Reader(both, Reader.BEFORE_ALL).describe(place, type));
+        }
+    }
+
+    /// A reissued list or document names other positions. It must still add the same elements.
+    private static Object value(Reader reader, Place place, DataType<?, ?, ?> type) {
+        if (type == Expiry.TYPE) {
+            return reader.hasContent(place, Expected::mustExist)
+                    ? Lives.text(reader.end(place))
+                    : "";
+        } else if (type == Sequence.TYPE) {
+            return reader.history(place, type)
+                    .operations(Lists.Difference.class)
+                    .filter(Lists.Difference::isInsert)
+                    .toList();
+        }
+        return type == JsonDocument.TYPE ? "" : reader.value(place, type).value();
+    }
+
+    private boolean hasStatedConflict(
+            Place place, DataType<?, ?, ?> type, Commit late, Reader healed) {
+        for (var at = place; at != null; at = at.parent) {
+            if (!unseen(at, Deletions.TYPE, late, healed).isEmpty()) {
+                return true;
+            }
+        }
+        var unseen = unseen(place, type, late, healed);
+        return switch (type.empty()) {
+            case RemoveWinsSet _, DisableWinsFlag _, TwoPhaseSet _ -> !unseen.isEmpty();
+            case Expiry _ ->
+                    !unseen.isEmpty() || !unseen(place, StringValue.TYPE, late, healed).isEmpty();
+            case StringValue _ ->
+                    !unseen.isEmpty() && Strings.isEdited(healed.history(place, type));
+            default -> false;
+        };
+    }
+
+    private static History unseen(Place place, DataType<?, ?, ?> type, Commit late, Reader healed) {
+        return healed.history(place, type).where(update -> !late.saw(update.commit()));
+    }
+}

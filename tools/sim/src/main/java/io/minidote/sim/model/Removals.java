@@ -1,0 +1,254 @@
+package io.minidote.sim.model;
+
+import java.time.Duration;
+import io.minidote.broadcast.Role;
+import java.util.TreeSet;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import io.minidote.crdt.BoundedCounter;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Deletions;
+import io.minidote.transaction.Effect;
+import io.minidote.crdt.Expiry;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.minidote.clock.HybridTime;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import io.minidote.clock.ReplicaId;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.minidote.transaction.Transaction;
+import java.util.TreeMap;
+import io.minidote.clock.VectorClock;
+
+/// The rules for content that goes although no client has removed it.
+///
+/// A cache may evict any key of its buckets. Other content must have expired. A replica collects it
+/// only when it has every extension that a member has made in time. A clock that no majority has
+/// confirmed removes nothing at other members.
+public final class Removals {
+
+    /// A replica has freed the content of a place, whose life had this end.
+    private record Collected(Commit commit, Place place, long end) {}
+
+    /// The usual jumps of clocks are far smaller, and so is `clock.max-drift`.
+    private static final long FAR_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    private final Commits commits;
+    private final List<Collected> collected = new ArrayList<>();
+    private final Map<Place, List<Commit>> extensions = new HashMap<>(); // never iterated
+    private final Map<ReplicaId, Predicate<Bytes>> evictable = new HashMap<>(); // never iterated
+
+    /// The commits that admit each replica, and those that forget it.
+    private final Map<ReplicaId, BitSet> admitted = new TreeMap<>();
+
+    private final Map<ReplicaId, BitSet> forgotten = new TreeMap<>();
+    private final Set<ReplicaId> hubs = new TreeSet<>();
+
+    /// The latest time that each replica has reported. Its later updates must be later.
+    private final Map<ReplicaId, HybridTime> told = new TreeMap<>();
+
+    /// The replicas that may break that promise: their time may have gone back since.
+    private final Set<ReplicaId> setBack = new HashSet<>();
+
+    private boolean hasClockJumped;
+
+    /// The name of the only node whose clock is hours wrong; empty if there is none.
+    private String wrongClock = "";
+
+    /// The right time, in milliseconds since 1970.
+    private long rightMillis;
+
+    /// The commits that have removed content only by such a clock.
+    private final List<Commit> unconfirmed = new ArrayList<>();
+
+    Removals(Commits commits) {
+        this.commits = commits;
+    }
+
+    /// Whether a replica may issue the effect by itself.
+    static boolean needsNoClient(Effect<?, ?, ?> effect) {
+        return effect.removes()
+                || effect.effect() instanceof Expiry.Operation.Free
+                || effect.effect() instanceof BoundedCounter.Effect.Move;
+    }
+
+    /// A replica is a cache for these buckets.
+    public void mayEvict(ReplicaId at, Predicate<Bytes> buckets) {
+        evictable.merge(at, buckets, Predicate::or);
+    }
+
+    public void told(ReplicaId at, HybridTime time) {
+        told.merge(at, time, HybridTime::max);
+    }
+
+    public void clockJumped() {
+        hasClockJumped = true;
+    }
+
+    public void onlyWrongClock(String node) {
+        wrongClock = node;
+    }
+
+    public void rightTime(long millis) {
+        rightMillis = millis;
+    }
+
+    /// A replica starts, and the own updates beyond this clock have never happened.
+    public void started(ReplicaId at, VectorClock recovered) {
+        Predicate<Commit> isLost =
+                it -> it.first.replica().equals(at) && !recovered.contains(it.first);
+        collected.removeIf(each -> isLost.test(each.commit));
+        extensions.values().forEach(each -> each.removeIf(isLost));
+        if (told.containsKey(at)) {
+            setBack.add(at);
+        }
+    }
+
+    void changeMembers(Commit commit, Transaction transaction) {
+        switch (transaction) {
+            case Transaction.Founded _ -> admit(commit.first.replica(), Role.HUB, commit);
+            case Transaction.Joined(var replica, _, var role) -> admit(replica, role, commit);
+            case Transaction.Forgotten(var replica) -> add(forgotten, replica, commit);
+            default -> {}
+        }
+    }
+
+    private void admit(ReplicaId replica, Role role, Commit commit) {
+        add(admitted, replica, commit);
+        if (!role.isEdge()) {
+            hubs.add(replica);
+        }
+    }
+
+    private static void add(Map<ReplicaId, BitSet> all, ReplicaId replica, Commit commit) {
+        all.computeIfAbsent(replica, _ -> new BitSet()).set(commit.number);
+    }
+
+    private boolean isMember(ReplicaId replica, Commit knownTo) {
+        return admitted.getOrDefault(replica, new BitSet()).intersects(knownTo.delivered)
+                && !forgotten.getOrDefault(replica, new BitSet()).intersects(knownTo.delivered);
+    }
+
+    /// Whether its replica knew no other member.
+    boolean isUnopposed(Commit commit) {
+        return admitted.keySet().stream().filter(it -> isMember(it, commit)).count() < 2;
+    }
+
+    /// Judges the removal of an object by a replica, before it enters the model.
+    void judge(Commit commit, Place place, DataType<?, ?, ?> type) {
+        if (evictable
+                .getOrDefault(commit.first.replica(), _ -> false)
+                .test(place.location.bucket())) {
+            return;
+        }
+        var before = new Reader(commit.before(), Reader.BEFORE_ALL);
+        var isLife = type == Expiry.TYPE || type == Deletions.TYPE;
+        if (isLife
+                ? !before.hasContent(place, Expected::mustExist)
+                : !before.has(place, type, Expected::mustExist)) {
+            return;
+        }
+        var ending =
+                place.expires(type) && before.end(place) < before.end(place.key())
+                        ? place
+                        : place.key();
+        var end = before.end(ending);
+        if (end > commit.time.millis()) {
+            throw new Mismatch(
+                    "%s removes the %s at %s, which has %s%n%s",
+                    commit,
+                    type.name(),
+                    place,
+                    Lives.text(end),
+                    before.describe(ending, Expiry.TYPE));
+        }
+        commit.expiries.set(commit.changes.size());
+        expires(commit, ending, end);
+        var removal = new Collected(commit, ending, end);
+        if (!isLife && (collected.isEmpty() || !collected.getLast().equals(removal))) {
+            collected.add(removal);
+            extensions.getOrDefault(ending, List.of()).forEach(each -> compare(removal, each));
+        }
+    }
+
+    /// A commit removes the content of a place, because it takes this end of its life for past.
+    void expires(Commit commit, Place place, long end) {
+        if (end > rightMillis + FAR_MILLIS
+                && commit.first.replica().name().equals(wrongClock)
+                && knowsOtherHub(commit)
+                && new Reader(commit.before(), Reader.BEFORE_ALL)
+                        .hasContent(place, Expected::mustExist)
+                && commit.tooEarly.add(place)) {
+            unconfirmed.add(commit);
+        }
+    }
+
+    /// Edges have no vote, so the only hub is a majority by itself.
+    private boolean knowsOtherHub(Commit commit) {
+        return hubs.stream()
+                .anyMatch(hub -> !hub.equals(commit.first.replica()) && isMember(hub, commit));
+    }
+
+    /// No other member may show such a removal. A new replica has no content to lose.
+    void judgeView(ReplicaId at, BitSet covered) {
+        for (var commit : unconfirmed) {
+            if (covered.get(commit.number)
+                    && !at.equals(commit.first.replica())
+                    && isMember(at, commit)) {
+                throw new Mismatch(
+                        "%s shows %s, which removes %s by a clock that no majority has confirmed",
+                        at, commit, commit.tooEarly);
+            }
+        }
+    }
+
+    /// A client has given a life to a place.
+    void extended(Commit commit, Place place) {
+        var by = commit.first.replica();
+        if ((hasClockJumped || setBack.contains(by))
+                && commit.time.compareTo(told.getOrDefault(by, HybridTime.ZERO)) <= 0) {
+            return; // others have known for a while that its time has passed
+        }
+        extensions.computeIfAbsent(place, _ -> new ArrayList<>()).add(commit);
+        collected.stream().filter(it -> it.place.equals(place)).forEach(it -> compare(it, commit));
+    }
+
+    private void compare(Collected removal, Commit extension) {
+        var commit = removal.commit;
+        if (commit.saw(extension)
+                || extension.saw(commit)
+                || extension.time.millis() >= removal.end
+                || !isMember(extension.first.replica(), commit)) {
+            return;
+        }
+        var extended = new Reader(extension.past, Reader.BEFORE_ALL);
+        if (extended.end(removal.place) > removal.end && isSameContent(removal, extension)) {
+            throw new Mismatch(
+                    "%s removes %s, which expired at %d, but lacks the extension %s%n%s",
+                    commit,
+                    removal.place,
+                    removal.end,
+                    extension,
+                    extended.describe(removal.place, Expiry.TYPE));
+        }
+    }
+
+    /// Whether the place has had content ever since the two last had the same. A silent member that
+    /// writes the same name by itself means other content.
+    private boolean isSameContent(Collected removal, Commit extension) {
+        var common = removal.commit.before();
+        common.and(extension.past);
+        var since = removal.commit.before();
+        since.andNot(extension.past);
+        since.and(removal.place.commits);
+        return Stream.concat(Stream.of(common), since.stream().mapToObj(it -> commits.get(it).past))
+                .allMatch(some ->
+                        new Reader(some, Reader.BEFORE_ALL)
+                                .hasContent(removal.place, Expected::mustExist));
+    }
+}

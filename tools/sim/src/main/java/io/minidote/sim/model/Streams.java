@@ -1,0 +1,55 @@
+package io.minidote.sim.model;
+
+import io.minidote.base.Bytes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamOperation;
+
+/// The meaning of the entries of a stream. Its groups count only for its existence.
+final class Streams {
+
+    private Streams() {}
+
+    static Expected of(History history) {
+        var all = history.unseenBy(history.of(StreamOperation.Reset.class));
+        var removals =
+                all.of(it ->
+                        it instanceof StreamOperation.Delete || it instanceof StreamOperation.Trim);
+        var entries =
+                all.of(StreamOperation.Add.class).stream()
+                        .filter(add -> !removals.of(it -> removes(it, entry(add).id())).saw(add))
+                        .sorted(
+                                Comparator.<Update, StreamId>comparing(add -> entry(add).id())
+                                        .thenComparing(Update.BY_DOT))
+                        .map(add -> words(entry(add)))
+                        .toList();
+        return Expected.exactly(entries, all.stream().anyMatch(update -> creates(update, all)));
+    }
+
+    private static StreamOperation.Add entry(Update add) {
+        return (StreamOperation.Add) add.operation();
+    }
+
+    private static List<Bytes> words(StreamOperation.Add entry) {
+        return Stream.concat(Stream.of(Bytes.of(entry.id().toString())), entry.words().stream())
+                .toList();
+    }
+
+    private static boolean removes(Object removal, StreamId id) {
+        return removal instanceof StreamOperation.Trim(var upTo)
+                ? id.compareTo(upTo) <= 0
+                : ((StreamOperation.Delete) removal).ids().contains(id);
+    }
+
+    /// A stream whose entries are removed still exists.
+    private static boolean creates(Update update, History all) {
+        return switch (update.operation()) {
+            case StreamOperation.Add _, StreamOperation.SetLast _ -> true;
+            case StreamOperation.CreateGroup(var group, _) ->
+                    !all.of(new StreamOperation.DestroyGroup(group)::equals).saw(update);
+            default -> false;
+        };
+    }
+}
