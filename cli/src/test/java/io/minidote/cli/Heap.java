@@ -17,11 +17,16 @@ final class Heap {
     /// The objects that can still be reached. A collection on request would not do: nodes collect
     /// concurrently then, and leave garbage.
     static double liveMebibytes(long pid) throws IOException, InterruptedException {
-        var histogram = Shell.run(JCMD, Long.toString(pid), "GC.class_histogram");
+        var histogram = histogram(pid);
         var total = TOTAL.matcher(histogram);
         if (!total.find()) {
             throw new IOException("there is no total in what jcmd says of a heap: " + histogram);
         }
         return Long.parseLong(total.group(1)) / (double) (1 << 20);
+    }
+
+    /// A line for each class of these objects, with their number and bytes.
+    static String histogram(long pid) throws IOException, InterruptedException {
+        return Shell.run(JCMD, Long.toString(pid), "GC.class_histogram");
     }
 }

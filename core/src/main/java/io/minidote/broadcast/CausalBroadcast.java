@@ -193,6 +193,11 @@ public final class CausalBroadcast<P> {
                 : dependencyCache.get(last);
     }
 
+    /// Forgets the dependencies that no future transaction can name.
+    public void stabilize(VectorClock stable) {
+        dependencyCache.stabilize(stable);
+    }
+
     public long waitingBytes() {
         return waitingBytes;
     }

@@ -756,6 +756,7 @@ public final class Replica {
         var stable = context.stability.advance(context.delivered(), strongHandler.writers());
         if (stable != checkedStable) {
             checkedStable = stable;
+            context.broadcast.stabilize(stable);
             Invariant.check(
                     context.delivered().covers(stable),
                     "%s is stable, but only %s is delivered",

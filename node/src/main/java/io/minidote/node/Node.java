@@ -658,15 +658,16 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return loop().failure();
     }
 
-    /// Completes when this node has stopped, exceptionally after a failure.
+    /// Completes when this node has stopped, exceptionally after a failure. All callers share
+    /// this future, so they can't complete or cancel it.
     public CompletableFuture<Void> ended() {
-        return loop().ended().copy();
+        return loop().ended();
     }
 
     /// Completes when this node serves clients for the first time, exceptionally if it stops
     /// before.
     public CompletableFuture<Void> served() {
-        return loop().gateway().served().copy();
+        return loop().gateway().served();
     }
 
     /// For the module `minidote-search`; no part of the API.

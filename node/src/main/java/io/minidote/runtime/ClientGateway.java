@@ -46,7 +46,7 @@ public final class ClientGateway {
     /// A moment at which the node began to serve, with the search indexes that it had then.
     public record Opening(long number, List<StoredIndex> indexes) {}
 
-    private volatile CompletableFuture<Void> served = new CompletableFuture<>();
+    private volatile SharedEnd served = new SharedEnd();
     private volatile boolean hasServed;
 
     /// The head of the list of requests that wait for longer than a turn. A set would need the hash
@@ -157,20 +157,22 @@ public final class ClientGateway {
         }
         serving = new Serving.Yes();
         hasServed = true;
-        served.complete(null);
+        served.succeed();
     }
 
     /// Fails the waits for service. Later callers only learn whether the node has ever served.
     void endWaits(Throwable cause) {
-        served.completeExceptionally(cause);
+        served.fail(cause);
         if (hasServed) {
-            served = CompletableFuture.completedFuture(null);
+            var over = new SharedEnd();
+            over.succeed();
+            served = over;
         }
     }
 
     void shut(String progress) {
         if (served.state() == Future.State.SUCCESS) {
-            served = new CompletableFuture<>();
+            served = new SharedEnd();
         }
         serving = new Serving.NotYet(progress);
     }

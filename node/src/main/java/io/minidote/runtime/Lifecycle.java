@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The components of a running node that outlive a turn: their creation, the change of incarnation,
@@ -35,7 +34,7 @@ final class Lifecycle {
     final LogWriter writer;
     final TransferReader reader;
     final FlightRecorder recorder = new FlightRecorder();
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    final SharedEnd ended = new SharedEnd();
     final OpenCalls calls = new OpenCalls();
     private final EmergencyStop emergencyStop;
 
@@ -209,7 +208,7 @@ final class Lifecycle {
         storage.stoppedCleanly();
         storage.close();
         gateway.endWaits(new CancellationException(STOPPED));
-        ended.complete(null);
+        ended.succeed();
     }
 
     /// Answers the requests for which a stop has no time left, and returns their number.
@@ -262,7 +261,7 @@ final class Lifecycle {
                 .then(() -> incarnation.log().close())
                 .then(storage::close)
                 .then(() -> gateway.endWaits(cause()))
-                .then(() -> ended.completeExceptionally(cause()));
+                .then(() -> ended.fail(cause()));
     }
 
     private Throwable cause() {

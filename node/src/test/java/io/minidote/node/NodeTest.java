@@ -53,6 +53,25 @@ class NodeTest {
     }
 
     @Test
+    void askingForTheEndKeepsNoMemoryAndCannotEndIt() throws IOException {
+        CompletableFuture<Void> patient;
+        try (var nodes = new Nodes(folder, "a").openAll()) {
+            var node = nodes.get("a");
+            var before = node.loop().ended().getNumberOfDependents();
+            for (var i = 0; i < 100; i++) {
+                assertThat(node.ended()).isNotDone();
+                node.ended().completeOnTimeout(null, 1, TimeUnit.NANOSECONDS).join();
+                assertThat(node.ended().orTimeout(1, TimeUnit.NANOSECONDS)).failsWithin(Nodes.LONG);
+                node.ended().cancel(true);
+                node.ended().complete(null);
+            }
+            assertThat(node.loop().ended().getNumberOfDependents()).isLessThan(before + 10);
+            patient = node.ended().orTimeout(1, TimeUnit.HOURS);
+        }
+        assertThat(patient).succeedsWithin(Nodes.LONG);
+    }
+
+    @Test
     void dataGrowsUpToMemoryMaxAndStatusTellsHowFarItIs() throws IOException {
         try (var nodes =
                 new Nodes(folder, "a")
