@@ -26,7 +26,7 @@ record FrameGroup(
 
     enum Kind {
         FRAMES("mdFR"),
-        /// A process opened the log here and has not written or closed it since.
+        /// A process has opened or synced the log, and has not appended or closed it since.
         OPENED("mdOP"),
         /// The log was closed here, with all before it on disk.
         CLOSED("mdCL");

@@ -134,11 +134,25 @@ final class FrameGroupWriter {
 
     /// Writes a mark and syncs it.
     static void mark(Segment segment, FrameGroup.Kind kind, long index) throws IOException {
+        segment.file.write(segment.end, encodeMark(segment, kind, index));
+        segment.sync();
+    }
+
+    /// Records how far a sync has reached, so that later damage is not taken for a torn write. The
+    /// mark needs no sync: it survives the end of the process, and is true whenever it is read.
+    static void vouch(Segment segment, long index) throws IOException {
+        try {
+            segment.file.writeLast(segment.end, encodeMark(segment, FrameGroup.Kind.OPENED, index));
+        } catch (DiskFull _) {
+            // A file system that copies blocks has no room. The frames are safe all the same.
+        }
+    }
+
+    private static ByteBuffer encodeMark(Segment segment, FrameGroup.Kind kind, long index) {
         var bytes = new byte[FrameGroup.HEADER];
         var group = new FrameGroup(kind, segment.end, 0, 0, 0, segment.synced, index);
         group.encode(bytes, segment.header.salt(), segment.header.number());
-        segment.file.write(segment.end, ByteBuffer.wrap(bytes));
-        segment.sync();
+        return ByteBuffer.wrap(bytes);
     }
 
     private int encode(Frame frame, int at, Segment segment) {

@@ -452,8 +452,20 @@ public final class OperationLog implements Closeable {
         }
         synchronized (writing) {
             segment.synced = Math.max(segment.synced, end);
+            vouch(segment);
             showPersisted(segment, end, count);
             synced = Math.max(synced, count);
+        }
+    }
+
+    /// The header of the next segment vouches for a finished one, and its mark for a closed log.
+    private void vouch(Segment segment) throws IOException {
+        if (segment == segments.last() && !closed && failure.isEmpty()) {
+            try {
+                FrameGroupWriter.vouch(segment, appended);
+            } catch (IOException failed) {
+                throw failing(failed);
+            }
         }
     }
 

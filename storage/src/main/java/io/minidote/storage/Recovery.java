@@ -242,21 +242,17 @@ final class Recovery {
 
     private Tail tail(Segment segment, FrameGroupReader reader, FrameGroupReader.Found found)
             throws IOException {
-        var mark =
-                found instanceof FrameGroupReader.Found.Whole whole
-                                && whole.group().index() == index
-                        ? whole.group().kind()
-                        : FrameGroup.Kind.FRAMES;
-        if (mark == FrameGroup.Kind.FRAMES) {
+        if (!(found instanceof FrameGroupReader.Found.Whole(var mark, _, _, _))
+                || mark.index() != index) {
             var remains = reader.remains(segment.end);
             refuseDamage(segment, found, remains);
-            return new Tail(mark, vouched, remains.lastByte());
+            return new Tail(FrameGroup.Kind.FRAMES, vouched, remains.lastByte());
         }
         var behind = segment.end + FrameGroup.HEADER;
         var remains = reader.remains(behind);
         refuseDamage(segment, found, remains);
         var lastByte = remains.lastByte() == behind ? segment.end : remains.lastByte();
-        return new Tail(mark, segment.end, lastByte);
+        return new Tail(mark.kind(), Math.max(vouched, mark.synced()), lastByte);
     }
 
     /// Refuses damage, unless a crash may have torn the end of the log: then no later group may

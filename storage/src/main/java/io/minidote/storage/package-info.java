@@ -6,7 +6,7 @@
 ///
 /// The log consists of preallocated segments, and a segment of _groups_: frames that were written
 /// and synced together. Each group contains the position that was known to be synced when it was
-/// written. That number distinguishes a crash from damage. Anything that a crash can tear lies
+/// written, and so does a mark that follows each sync. That number distinguishes a crash from damage. Anything that a crash can tear lies
 /// after all these positions, and is removed. Anything broken before one of them was once complete
 /// on disk, so the log refuses to open, and names the place.
 ///

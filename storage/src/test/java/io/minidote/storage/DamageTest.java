@@ -50,14 +50,33 @@ class DamageTest {
     }
 
     @Test
-    void everyFlippedBitBeforeTheLastKnownSyncIsFoundAlsoInALogThatWasLeft() throws IOException {
-        var log = open();
-        fill(log);
-        var synced = dataEnd(disk.list().getLast());
-        append(log, frame(A, 46, 1, "after the sync that the next group knows of"));
+    void everyFlippedBitInTheLogOfAKilledProcessIsFound() throws IOException {
+        fill(open());
         for (var name : disk.list()) {
-            everyFlippedByteIsFound(
-                    name, name.equals(disk.list().getLast()) ? synced : dataEnd(name));
+            everyFlippedByteIsFound(name, dataEnd(name));
+        }
+    }
+
+    @Test
+    void aSyncedGroupIsNotTakenForTornBecauseAnUnsyncedOneFollows() throws IOException {
+        var log = open();
+        append(log, frame(A, 1, 1, "acknowledged"));
+        var name = disk.list().getFirst();
+        var synced = dataEnd(name);
+        log.append(List.of(frame(A, 2, 1, "not acknowledged")));
+        everyFlippedByteIsFound(name, synced);
+    }
+
+    @Test
+    void damageToTheLastMarkLosesNothing() throws IOException {
+        append(open(), frame(A, 1, 1, "kept"));
+        var name = disk.list().getFirst();
+        var whole = Files.readAllBytes(folder.resolve(name));
+        var end = dataEnd(name);
+        for (var at = end; at < end + FrameGroup.HEADER; at++) {
+            overwrite(name, 0, whole);
+            overwrite(name, at, new byte[] {(byte) ~whole[at]});
+            assertThat(replay()).containsExactly(frame(A, 1, 1, "kept"));
         }
     }
 
@@ -97,7 +116,7 @@ class DamageTest {
         append(log, frame(A, 1, 1, "kept"));
         var name = disk.list().getFirst();
         var start = dataEnd(name);
-        append(log, frame(A, 2, 1, "torn ".repeat(20)));
+        log.append(List.of(frame(A, 2, 1, "torn ".repeat(20))));
         var end = dataEnd(name);
         var whole = Files.readAllBytes(folder.resolve(name));
         for (var at = start; at < end; at++) {

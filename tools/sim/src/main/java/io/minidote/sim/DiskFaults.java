@@ -11,19 +11,29 @@ final class DiskFaults {
     /// Minimum bytes of a segment's header.
     private static final int SEGMENT_HEADER = 56;
 
+    /// About the last two writes.
+    private static final int LAST_BYTES = 200;
+
     private DiskFaults() {}
 
     /// Changes one bit that is on the disk for certain: in a snapshot, in a finished segment, or in
-    /// the header of the last segment.
+    /// the last segment. After a kill that includes its last synced write. A power loss may take
+    /// the mark that vouches for that write, so then only the header is changed.
     ///
     /// @return the name of the file; empty if the disk has no such file
-    static Optional<String> flipBit(SimulatedDisk disk, Chance chance) {
+    static Optional<String> flipBit(SimulatedDisk disk, boolean wasKilled, Chance chance) {
         var files = disk.sizes();
         files.keySet().removeIf(name -> !name.endsWith(".log") && !name.endsWith(".snap"));
         if (files.isEmpty()) {
             return Optional.empty();
         }
-        files.computeIfPresent(lastSegment(files.keySet()), (_, _) -> SEGMENT_HEADER);
+        var last = lastSegment(files.keySet());
+        if (wasKilled && !last.isEmpty() && chance.percent(50)) {
+            var end = Math.max(SEGMENT_HEADER, disk.syncedEnd(last));
+            disk.flip(last, end - 1 - chance.below(Math.min(end, LAST_BYTES)), chance.below(8));
+            return Optional.of(last);
+        }
+        files.computeIfPresent(last, (_, _) -> SEGMENT_HEADER);
         var file = chance.pick(List.copyOf(files.entrySet()));
         disk.flip(file.getKey(), chance.below(file.getValue()), chance.below(8));
         return Optional.of(file.getKey());

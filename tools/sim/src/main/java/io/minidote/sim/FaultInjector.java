@@ -325,8 +325,10 @@ final class FaultInjector {
     private void damage(SimulatedNode node) {
         if (node.hasServed() && operator.mayLose(node)) {
             damages++;
-            node.crash(damage.percent(50));
-            node.damage(damage);
+            var losesPower = damage.percent(50);
+            var wasKilled = node.isUp() && !losesPower;
+            node.crash(losesPower);
+            node.damage(wasKilled, damage);
             run.agenda.in(damage.between(5_000, 400_000), node::start);
         }
     }

@@ -557,8 +557,8 @@ final class SimulatedNode {
     }
 
     /// Changes one bit on the disk. The node is down.
-    void damage(Chance from) {
-        DiskFaults.flipBit(disk, from)
+    void damage(boolean wasKilled, Chance from) {
+        DiskFaults.flipBit(disk, wasKilled, from)
                 .ifPresent(file -> {
                     damaged = true;
                     hasServed = false;

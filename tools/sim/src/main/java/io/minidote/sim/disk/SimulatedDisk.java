@@ -1,5 +1,6 @@
 package io.minidote.sim.disk;
 
+import java.util.Objects;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
 import io.minidote.storage.DiskFull;
@@ -243,6 +244,16 @@ public final class SimulatedDisk implements Disk {
             throw new IllegalArgumentException("%s has no byte %d".formatted(name, byteAt));
         }
         content.bytes[byteAt] ^= (byte) (1 << bit);
+    }
+
+    /// The position after the last synced byte of a file that is not zero.
+    public int syncedEnd(String name) {
+        var content = Objects.requireNonNull(names.get(name), name).durable();
+        var end = content.size;
+        while (end > 0 && content.bytes[end - 1] == 0) {
+            end--;
+        }
+        return end;
     }
 
     /// The names of the files and how long each is, whether the power is on or not.

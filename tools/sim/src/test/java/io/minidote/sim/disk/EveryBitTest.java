@@ -37,7 +37,7 @@ class EveryBitTest {
                     77,
                     InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z")));
 
-    /// How many bytes say that a log was closed.
+    /// The bytes of the mark at the end of each segment.
     private static final int MARK = 40;
 
     private static final ReplicaId A = new ReplicaId("a", 1);
@@ -78,7 +78,7 @@ class EveryBitTest {
         }
         var last = disk.list().getLast();
         for (var name : disk.list()) {
-            var end = usedBytes(name) - (name.equals(last) ? MARK : 0);
+            var end = usedBytes(name) - MARK;
             eachBitIsFound(name, end, () -> open(disk, new ArrayList<>()).close());
         }
         eachBitOfTheMarkOnlyMakesItNoMark(last, frames);
