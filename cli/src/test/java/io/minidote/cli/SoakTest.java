@@ -156,8 +156,10 @@ class SoakTest {
                 HISTOGRAMS.resolve("%s-%02d.txt".formatted(name, gauges.rounds())), histogram);
         var heap = 0L;
         for (var row = CLASS.matcher(histogram); row.find(); ) {
-            gauges.add(name + ": " + row.group(3), 1_000, Long.parseLong(row.group(1)));
-            heap += Long.parseLong(row.group(2));
+            if (!row.group(3).contains("Filler")) { // gaps that the collector has left
+                gauges.add(name + ": " + row.group(3), 1_000, Long.parseLong(row.group(1)));
+                heap += Long.parseLong(row.group(2));
+            }
         }
         assertThat(heap).as(histogram).isPositive();
         var process = Path.of("/proc", Long.toString(node.pid()));

@@ -30,7 +30,7 @@ final class SteadyLoad implements AutoCloseable {
             SET brief:# # EX 5
             INCR count:%
             MINIDOTE.ONCE id-# INCR once:%
-            HSET doc:% title word# rank #
+            HSET doc:% title word% rank #
             HINCRBY job:# tries 1
             DEL job:#
             HSET fields f# #
@@ -56,7 +56,7 @@ final class SteadyLoad implements AutoCloseable {
             EXEC
             SET lock:# # NX PX 2000
             DEL lock:#
-            FT.SEARCH docs word#
+            FT.SEARCH docs word%
             PUBLISH news #
             SCAN 0
             INFO
