@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.state.LostWrites;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
@@ -168,6 +169,16 @@ public final class Replica {
         remoteApplier.updates(context.self, ofGroup);
     }
 
+    /// The list for [#restore] at the next start.
+    public LostWrites.Saved lostWrites() {
+        return context.lostWrites.saved(context.delivered());
+    }
+
+    /// Continues the list of lost writes of the last run, before the replay.
+    public void restore(LostWrites.Saved lost) {
+        context.lostWrites.restore(lost);
+    }
+
     /// Applies the next frame of this replica's log, before the first [#step].
     ///
     /// @return its transaction, or why it is malformed
@@ -203,7 +214,9 @@ public final class Replica {
         Invariant.check(
                 !context.hasBegun(), "%s was replayed after the first step", tagged.first());
         context.broadcast.deliver(tagged);
+        context.lostWrites.beginReplay(tagged.last());
         context.state.apply(tagged, context.changedObjects);
+        context.lostWrites.endReplay();
         writer.evictor.replayed(tagged);
         context.watches.replayed(tagged, context.changedObjects.build());
         var isOwn = tagged.first().replica().equals(context.self);

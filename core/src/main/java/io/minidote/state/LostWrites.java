@@ -46,12 +46,23 @@ public final class LostWrites {
     private static final int MIB = 1 << 20;
 
     /// @param dot the lost assignment; empty if a deletion won, which happens to a write only once
-    private record Noted(Optional<Place> dot, LostWrite write) {
+    public record Noted(Optional<Dot> dot, LostWrite write) {
+        private Optional<Place> place() {
+            return dot.map(lost -> new Place(lost, write.key(), write.field()));
+        }
+
         long nameBytes() {
             return (long) write.key().bucket().length()
                     + write.key().key().length()
                     + write.field().length();
         }
+    }
+
+    /// The list as it survives a restart.
+    ///
+    /// @param clock the events by which these writes have lost
+    public record Saved(VectorClock clock, long count, List<Noted> latest) {
+        public static final Saved NONE = new Saved(VectorClock.EMPTY, 0, List.of());
     }
 
     /// One assignment may set several fields or members.
@@ -71,14 +82,35 @@ public final class LostWrites {
 
     private long count;
     private long nameBytes;
+    private VectorClock restored = VectorClock.EMPTY;
+    private boolean isRepeating;
 
     public LostWrites(ReplicaId self, Supplier<VectorClock> delivered) {
         this.self = self;
         this.delivered = delivered;
     }
 
-    /// Number of lost writes since the start, including those in the log that was replayed at the
-    /// start.
+    public Saved saved(VectorClock clock) {
+        return new Saved(clock, count, List.copyOf(latest));
+    }
+
+    /// Precedes the replay of the log.
+    public void restore(Saved saved) {
+        saved.latest().forEach(this::note);
+        count = saved.count();
+        restored = saved.clock();
+    }
+
+    /// Precedes a replayed transaction. The restored list may have its losses already.
+    public void beginReplay(Dot last) {
+        isRepeating = restored.contains(last);
+    }
+
+    public void endReplay() {
+        isRepeating = false;
+    }
+
+    /// Number of lost writes, with those that are no longer listed.
     public long count() {
         return count;
     }
@@ -102,12 +134,12 @@ public final class LostWrites {
 
     public void addAll(LostWrites others) {
         count += others.count - others.latest.size();
-        others.latest.forEach(noted -> note(noted.dot(), noted.write()));
+        others.latest.forEach(this::note);
     }
 
     /// Counts writes without listing them.
     public void addUnlisted(long writes) {
-        count += writes;
+        count += isRepeating ? 0 : writes;
     }
 
     public boolean isOwn(Dot dot) {
@@ -292,16 +324,20 @@ public final class LostWrites {
     }
 
     private void note(Optional<Place> place, LostWrite write) {
-        if (place.isPresent() && !places.add(place.get())) {
+        note(new Noted(place.map(Place::dot), write));
+    }
+
+    private void note(Noted noted) {
+        if (isRepeating || !noted.place().map(places::add).orElse(true)) {
             return;
         }
         count++;
-        latest.add(new Noted(place, write));
+        latest.add(noted);
         nameBytes += latest.getLast().nameBytes();
         while (latest.size() > MOST || nameBytes > MOST_NAME_BYTES && latest.size() > 1) {
             var oldest = latest.remove();
             nameBytes -= oldest.nameBytes();
-            oldest.dot().ifPresent(places::remove);
+            oldest.place().ifPresent(places::remove);
         }
     }
 }

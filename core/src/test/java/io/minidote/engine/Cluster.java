@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.state.LostWrites;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -130,6 +131,9 @@ final class Cluster {
 
         boolean holdMerge;
 
+        /// The stored list of lost writes, which each restart finds.
+        LostWrites.Saved lostWrites = LostWrites.Saved.NONE;
+
         /// For each merge in place, whether it was a replay.
         final List<Boolean> replays = new ArrayList<>();
 
@@ -226,6 +230,7 @@ final class Cluster {
                         }
                     });
             replica = new Replica(id, nextLife(), reader.finish());
+            replica.restore(lostWrites);
             for (var frame : log.subList((int) (saved.appends() - logFrom), log.size())) {
                 if (replica.replay(frame) instanceof Decoded.Malformed<?> malformed) {
                     throw new AssertionError(malformed.toString());

@@ -1,5 +1,8 @@
 package io.minidote.engine;
 
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.codec.LostWritesCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -90,6 +93,29 @@ class LostWritesTest {
         assertThat(write.by().name()).isEqualTo("b");
         assertThat(write.since()).isLessThanOrEqualTo(since);
         assertThat(write.written().orElseThrow()).isGreaterThan(since);
+    }
+
+    /// The stored list may be ahead of the snapshot from which the log is replayed.
+    @Test
+    void aRestartListsEachWriteOnce() {
+        part();
+        a.update(hset("f", "first"));
+        cluster.tickAll(10);
+        b.update(delete());
+        mend();
+        var out = new CausalWriter();
+        LostWritesCodec.write(out, a.replica.lostWrites());
+        a.lostWrites = LostWritesCodec.read(new CausalReader(out.toBytes()));
+        assertThat(a.lostWrites).isEqualTo(a.replica.lostWrites());
+        part();
+        a.update(set("second"));
+        cluster.tickAll(10);
+        b.update(set("winner"));
+        mend();
+        var before = lost(a);
+        assertThat(before.latest()).hasSize(2);
+        a.restart();
+        assertThat(lost(a)).isEqualTo(before);
     }
 
     private void part() {

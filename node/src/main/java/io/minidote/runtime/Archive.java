@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.state.LostWrites;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
@@ -263,6 +264,7 @@ public final class Archive {
             incarnation.log().endSegment();
         }
         var before = bytesAtSnapshot;
+        var lost = incarnation.replica().lostWrites();
         changesAtSnapshot = incarnation.replica().changedElements();
         bytesAtSnapshot = appended;
         saver =
@@ -270,6 +272,7 @@ public final class Archive {
                         () -> {
                             try {
                                 incarnation.log().sync();
+                                LostList.store(incarnation.logFolder(), lost);
                                 write(incarnation, saved);
                                 LOG.atLevel(inHeap == null ? Level.INFO : Level.DEBUG)
                                         .log(
@@ -436,7 +439,7 @@ public final class Archive {
     /// log continues from the merged state only.
     ///
     /// @return whether there was room; if not, the log and the snapshots are as they were
-    boolean adopt(Incarnation incarnation, SavedState saved, long appended) throws IOException {
+    boolean adopt(Incarnation incarnation, SavedState saved, LostWrites.Saved lost, long appended) throws IOException {
         stopSaving();
         var earlierBytes = newestBytes + appended - bytesAtSnapshot;
         incarnation.log().sync();
@@ -455,6 +458,7 @@ public final class Archive {
             LOG.warn("no room for the state of another node: {}", full.getMessage());
             return false;
         }
+        LostList.store(incarnation.logFolder(), lost);
         incarnation.log().adopt(saved.appends(), saved.view().clock());
         later(incarnation, () -> incarnation.snapshots().deleteBefore(saved.appends()));
         bytesAtSnapshot = appended;

@@ -1,5 +1,7 @@
 package io.minidote.runtime;
 
+import io.minidote.storage.Disk;
+import io.minidote.state.LostWrites;
 import io.minidote.codec.SavedCodec;
 import io.minidote.engine.Replica;
 import io.minidote.memory.ProcessMemory;
@@ -33,6 +35,7 @@ import java.util.function.Consumer;
 public record Incarnation(
         int number,
         Replica replica,
+        Disk logFolder,
         OperationLog log,
         StablePoints points,
         TimeMarks marks,
@@ -82,12 +85,13 @@ public record Incarnation(
                                 },
                                 stored -> read(stored, layout, note))
                         .orElseGet(() -> SavedState.nothing(layout));
-        return from(saved, snapshots, number, storage, options, note);
+        return from(saved, LostList.find(storage.log()), snapshots, number, storage, options, note);
     }
 
     /// Begins with the content of the newest snapshot, and the log behind it.
     static Incarnation from(
             SavedState saved,
+            LostWrites.Saved lost,
             Snapshots snapshots,
             int number,
             NodeStorage storage,
@@ -99,17 +103,11 @@ public record Incarnation(
         var points = StablePoints.read(disk);
         // The replica builds its indexes while this thread checks the log before the snapshot.
         var replay =
-                CompletableFuture.supplyAsync(() ->
-                        new LogReplay(
-                                new Replica(
-                                        storage.replica(),
-                                        storage.setAside().isEmpty()
-                                                ? settings
-                                                : settings.afterStartingOver(),
-                                        saved),
-                                saved,
-                                points,
-                                storage.log().path("")));
+                CompletableFuture.supplyAsync(() -> {
+            var replica = new Replica(storage.replica(), storage.setAside().isEmpty() ? settings : settings.afterStartingOver(), saved);
+            replica.restore(lost);
+            return new LogReplay(replica, saved, points, storage.log().path(""));
+        });
         var log =
                 OperationLog.open(
                         disk,
@@ -123,6 +121,7 @@ public record Incarnation(
         return new Incarnation(
                 number,
                 replay.join().replica(),
+                disk,
                 log,
                 StablePoints.open(disk, log.appended(), POINTS_BYTES),
                 TimeMarks.open(disk, log.appended()),
@@ -142,6 +141,7 @@ public record Incarnation(
                 number,
                 new Replica(
                         storage.replica(), options.replica().apply(nonZero()), SavedState.NOTHING),
+                logFolder,
                 log,
                 points,
                 marks,

@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.state.LostWrites;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.link.Link;
@@ -175,6 +176,7 @@ final class Lifecycle {
         begin(
                 Incarnation.from(
                         newest,
+                        LostWrites.Saved.NONE, // the merge reports them all
                         incarnation.snapshots(),
                         incarnation.number() + 1,
                         storage,

@@ -103,7 +103,8 @@ final class MergeRestart {
                     String.valueOf(failed.getMessage()));
         }
         node.gateway.shut(progress + ": writing a snapshot");
-        if (!node.archive.adopt(ended, result.state(), node.writer.appendedBytes())) {
+        var lost = result.input().lost().saved(result.state().view().clock());
+        if (!node.archive.adopt(ended, result.state(), lost, node.writer.appendedBytes())) {
             throw new NotMerged(Cause.DISK_FULL, NodeLife.NO_ROOM);
         }
         node.archive.giveUp(); // waits until the earlier snapshots are deleted
@@ -119,6 +120,7 @@ final class MergeRestart {
     private void saveOwn() throws IOException {
         node.incarnation().log().sync();
         if (own != null && !plan.needsOnlyTheirs()) {
+            LostList.store(node.incarnation().logFolder(), plan.lost().saved(own.view().clock()));
             node.archive.write(node.incarnation(), own);
         }
     }

@@ -421,8 +421,9 @@ final class Turns {
                 if (action instanceof Action.Adopt adopt) {
                     node.writer.append(frames);
                     frames.clear();
+                    var lost = node.incarnation().replica().lostWrites();
                     if (!node.archive.adopt(
-                            node.incarnation(), adopt.saved(), node.writer.appendedBytes())) {
+                            node.incarnation(), adopt.saved(), lost, node.writer.appendedBytes())) {
                         life.lackRoom(adopt, node.clock.now());
                         return;
                     }

@@ -123,6 +123,15 @@ class ClusterStatusTest extends ClusterScenario {
                     .isEqualTo(1);
             assertThat(b.view().read(price).value()).isEqualTo(Bytes.of("13"));
             assertThat(told(b, "lost")).startsWith("no write of this node has lost");
+
+            var listed = told(a, "lost", "--json");
+            for (var start = 0; start < 2; start++) {
+                nodes.close("a");
+                var again = nodes.open("a");
+                Nodes.awaitServing(again);
+                assertThat(told(again, "lost", "--json")).isEqualTo(listed);
+                assign(again, price, "14");
+            }
         }
     }
 

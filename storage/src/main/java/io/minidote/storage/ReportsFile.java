@@ -17,11 +17,7 @@ import java.util.TreeMap;
 /// for new reports, so damage does not prevent a start.
 public final class ReportsFile {
 
-    private static final String NAME = "reports";
-    private static final byte VERSION = 1;
-
-    /// The checksum of the rest, and the version.
-    private static final int HEADER = Integer.BYTES + 1;
+    private static final CheckedFile FILE = new CheckedFile("reports", 1);
 
     private ReportsFile() {}
 
@@ -30,35 +26,12 @@ public final class ReportsFile {
     /// @return empty if the file is damaged, or has another version
     public static Optional<NavigableMap<ReplicaId, Stability.Report>> read(Disk disk)
             throws IOException {
-        if (!disk.list().contains(NAME)) {
-            return Optional.of(new TreeMap<>());
-        }
-        var content = disk.read(NAME);
-        if (content.limit() < HEADER
-                || content.getInt(0) != checksum(content)
-                || content.get(Integer.BYTES) != VERSION) {
-            return Optional.empty();
-        }
-        var in = new CausalReader(Bytes.from(content, HEADER, content.limit() - HEADER));
-        return Decoded.of(in, ReportsCodec::read)
-                        instanceof
-                        Decoded.Value<NavigableMap<ReplicaId, Stability.Report>>(var reports)
-                ? Optional.of(reports)
-                : Optional.empty();
+        return FILE.read(disk, new TreeMap<>(), ReportsCodec::read);
     }
 
     /// Replaces the file. A crash leaves the old reports or the new ones.
     public static void write(Disk disk, NavigableMap<ReplicaId, Stability.Report> reports)
             throws IOException {
-        var out = new CausalWriter();
-        ReportsCodec.write(out, reports);
-        var bytes = out.toBytes();
-        var content = ByteBuffer.allocate(HEADER + bytes.length());
-        content.putInt(0).put(VERSION).put(bytes.asBuffer()).flip();
-        disk.replace(NAME, content.putInt(0, checksum(content)));
-    }
-
-    private static int checksum(ByteBuffer content) {
-        return Checksums.of(content.slice(Integer.BYTES, content.limit() - Integer.BYTES));
+        FILE.write(disk, out -> ReportsCodec.write(out, reports));
     }
 }
