@@ -1,5 +1,7 @@
 package io.minidote.storage;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,18 +26,23 @@ import java.util.concurrent.locks.LockSupport;
 /// The lock of a data directory, against other processes and against other class loaders.
 ///
 /// The system's usual lock belongs to the process: closing any descriptor of the file releases it.
-/// Three measures make up for that:
+/// Four measures make up for that:
 ///
 /// - The directory itself is locked first. The JVM has one table of locks for all class loaders and
 ///   all spellings of a path, so a second caller never opens the file.
 /// - With native access, the lock belongs to its descriptor instead of the process.
 /// - The file names its holder. While Linux shows that this process has the file open for writing,
 ///   the directory is in use, even if a copy of the file has released the system's lock.
+/// - A holder without native access [renews][RenewedLock] its lock, and says so in the file. A
+///   process that can't see that holder, as in another container, waits for a renewal.
 final class DirectoryLock implements Closeable {
 
     static final String FILE = "lock";
 
     private static final String HERE = "this very process";
+
+    /// Follows the pid of a holder that renews its lock. Earlier releases ignore white space.
+    private static final String RENEWS = "\n\n";
 
     /// The pause before a second attempt: [#isTaken] takes the locks briefly.
     private static final long PAUSE_NANOS = 100_000_000;
@@ -48,6 +55,8 @@ final class DirectoryLock implements Closeable {
 
     /// The open descriptors, the latest first.
     private final Deque<Closeable> open = new ArrayDeque<>();
+
+    private boolean renews;
 
     private DirectoryLock(Path folder) {
         this.folder = folder;
@@ -111,15 +120,28 @@ final class DirectoryLock implements Closeable {
         // An interrupt would close a channel that reads or writes.
         var file = new RandomAccessFile(path.toFile(), isExclusive ? "rw" : "r");
         open.push(file);
-        var isLocked = isExclusive && lockDescriptor() || lockProcess(file, isExclusive);
         var self = Long.toString(ProcessHandle.current().pid());
+        if (content(file).endsWith(RENEWS) && isFree(file)) {
+            awaitRenewal();
+        }
+        var isLocked = isExclusive ? lockDescriptor() || lockProcess(file) : isFree(file);
         var holder = holder(file);
         if (!isLocked || !holder.isEmpty() && !holder.equals(self) && isWrittenBy(holder)) {
             throw inUse("another process" + (holder.isEmpty() ? "" : ", pid " + holder));
         }
         if (isExclusive) {
-            writeHolder(file, self);
+            write(file, self + (renews ? RENEWS : "\n"));
         }
+        if (renews) {
+            open.push(() -> write(file, self + "\n"));
+        }
+    }
+
+    /// An interrupt must not shorten the wait.
+    private static void awaitRenewal() {
+        new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, RenewedLock.RETURN.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private void create() throws IOException {
@@ -141,13 +163,28 @@ final class DirectoryLock implements Closeable {
         return locked.isPresent();
     }
 
-    private boolean lockProcess(RandomAccessFile file, boolean isExclusive) throws IOException {
+    private boolean lockProcess(RandomAccessFile file) throws IOException {
+        var lock = new RenewedLock(file.getChannel());
         try {
-            return file.getChannel().tryLock(0, Long.MAX_VALUE, !isExclusive) != null;
+            renews = lock.take();
         } catch (OverlappingFileLockException _) {
-            KEPT.add(open.pop());
-            throw inUse(HERE);
+            throw lockedHere();
         }
+        open.push(lock);
+        return renews;
+    }
+
+    private boolean isFree(RandomAccessFile file) throws IOException {
+        try (var lock = file.getChannel().tryLock(0, Long.MAX_VALUE, true)) {
+            return lock != null;
+        } catch (OverlappingFileLockException _) {
+            throw lockedHere();
+        }
+    }
+
+    private UnusableDirectory lockedHere() {
+        KEPT.add(open.pop());
+        return inUse(HERE);
     }
 
     private UnusableDirectory inUse(String holder) {
@@ -156,18 +193,22 @@ final class DirectoryLock implements Closeable {
 
     /// The id of the latest process that has held the lock, or an empty text.
     private static String holder(RandomAccessFile file) throws IOException {
-        var bytes = new byte[32];
-        var length = Math.max(0, file.read(bytes));
-        var text = new String(bytes, 0, length, StandardCharsets.US_ASCII).strip();
+        var text = content(file).strip();
         return text.matches("[0-9]+") ? text : "";
     }
 
+    private static String content(RandomAccessFile file) throws IOException {
+        var bytes = new byte[32];
+        file.seek(0);
+        return new String(bytes, 0, Math.max(0, file.read(bytes)), StandardCharsets.US_ASCII);
+    }
+
     /// Overwrites the latest id, so that a full disk has room for it.
-    private static void writeHolder(RandomAccessFile file, String pid) {
+    private static void write(RandomAccessFile file, String holder) {
         try {
             file.seek(0);
-            file.writeBytes(pid + "\n");
-            file.setLength(pid.length() + 1);
+            file.writeBytes(holder);
+            file.setLength(holder.length());
         } catch (IOException _) {
             // The next process learns that the folder is in use, but not by which process.
         }

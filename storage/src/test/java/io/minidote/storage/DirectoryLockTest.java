@@ -118,6 +118,24 @@ class DirectoryLockTest {
         }
     }
 
+    /// The pid of a holder in another container means nothing here.
+    @Test
+    void aProgramThatCannotBeSeenKeepsItsLockAfterAReadUntilItIsKilled() throws Exception {
+        DataDirectory.open(folder, "a", 1).close();
+        var holder = start(Holder.class);
+        try (var output = holder.inputReader()) {
+            assertThat(output.readLine()).isEqualTo("held");
+            var file = folder.resolve("lock");
+            Files.writeString(file, Files.readString(file).replaceAll("[0-9]", "0"));
+            assertThatThrownBy(() -> DataDirectory.open(folder, "a", 1))
+                    .hasMessageContaining("is in use by another process");
+            assertThat(DataDirectory.isInUse(folder)).isTrue();
+        } finally {
+            holder.destroyForcibly().waitFor();
+        }
+        DataDirectory.open(folder, "a", 1).close();
+    }
+
     private void assertRefusedElsewhere() throws Exception {
         assertThat(elsewhere())
                 .startsWith("in use, ")
