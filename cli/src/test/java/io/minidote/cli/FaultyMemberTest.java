@@ -66,16 +66,19 @@ class FaultyMemberTest {
         await().atMost(SOON).until(() -> says(node, "verify").exitCode() == 0);
         node.stop(SOON);
         SnapshotDamage.flipBitOf(VALUE, node.place());
-        var damaged = cluster.restart(2);
-        damaged.awaitServing(SOON);
-        assertThat(damaged.probe("GET", "account").text()).isEqualTo("calance of 100");
-        return damaged;
+        return cluster.restart(2);
     }
 
     private static void demandNoticed(NodeProcess other, NodeProcess damaged) throws Exception {
         await("a comparison in the background")
                 .atMost(SOON)
-                .until(() -> get(damaged, "/readyz").body().contains("minidote rebuild"));
+                .until(() ->
+                        damaged.probe("GET", "account") instanceof Reply.Failure(var error)
+                                && error.matches("LOADING .*contradicts.*minidote rebuild.*"));
+        assertThat(damaged.probe("INCR", "visits")).isInstanceOf(Reply.Failure.class);
+        assertThat(get(damaged, "/v1/objects/0/string/account").statusCode()).isEqualTo(503);
+        assertThat(says(damaged, "status").out()).contains("does not serve: the majority");
+        assertThat(get(damaged, "/readyz").body()).contains("minidote rebuild");
         assertThat(get(damaged, "/readyz").statusCode()).isEqualTo(503);
         assertThat(get(damaged, "/metrics").body())
                 .contains("minidote_contradicted 1", "minidote_comparison_differing_keys 1");
@@ -89,7 +92,6 @@ class FaultyMemberTest {
 
     private static void rebuild(NodeProcess damaged, LocalCluster cluster) throws Exception {
         try (var load = Load.despiteRefusals("during the rebuild", List.of(damaged))) {
-            load.awaitMore(20);
             var rebuilt = says(damaged, "rebuild");
             assertThat(rebuilt.exitCode()).as(rebuilt.toString()).isZero();
             assertThat(damaged.probe("GET", "account").text()).isEqualTo(VALUE);

@@ -187,8 +187,16 @@ final class NodeRuntime implements AutoCloseable {
         return loop.gateway().serving() instanceof Serving.Yes;
     }
 
-    /// The progress includes the refusals and failures of the link: they may be the reason.
     Serving serving() {
+        var serving = loadingOrServing();
+        var refusal = readiness.refusal();
+        return refusal.isPresent() && serving instanceof Serving.Yes
+                ? new Serving.NotYet(refusal.get())
+                : serving;
+    }
+
+    /// The progress includes the refusals and failures of the link: they may be the reason.
+    Serving loadingOrServing() {
         var serving = loop.gateway().serving();
         if (serving instanceof Serving.NotYet(var progress) && link.isPresent()) {
             return new Serving.NotYet(LinkObstacles.explain(progress, link.get().status()));

@@ -63,6 +63,7 @@ public final class Readiness {
 
     private volatile boolean lacksDiskForState;
     private volatile String redisAddress = "";
+    private volatile Optional<String> refusal = Optional.empty();
 
     /// Only the thread that watches uses it.
     private boolean wasReady = true;
@@ -98,10 +99,20 @@ public final class Readiness {
         return Unready.text(reasons());
     }
 
+    /// Why this node refuses requests about data: most members contradict its data, and one of
+    /// them is healthy. Clients that ask no health check would read wrong values otherwise.
+    Optional<String> refusal() {
+        return refusal;
+    }
+
+    private Optional<String> contradiction() {
+        return loop.status().flatMap(it -> new ComparisonReport(it).contradiction());
+    }
+
     /// All reasons, regardless of the health of the members.
     private Map<Kind, String> conditions() {
         var found = new EnumMap<Kind, String>(Kind.class);
-        if (node.serving() instanceof Serving.NotYet(var progress)) {
+        if (node.loadingOrServing() instanceof Serving.NotYet(var progress)) {
             found.put(Kind.LOADING, progress);
         } else if (failover.isCatchingUp()) {
             found.put(Kind.FROZEN, "catching up after a freeze");
@@ -116,8 +127,7 @@ public final class Readiness {
                             .formatted(path, disk.longestWait().toSeconds()));
         }
         var status = loop.status();
-        status.flatMap(it -> new ComparisonReport(it).contradiction())
-                .ifPresent(why -> found.put(Kind.CONTRADICTED, why));
+        contradiction().ifPresent(why -> found.put(Kind.CONTRADICTED, why));
         status.flatMap(it -> it.clocks().troubleOf(it.self()))
                 .ifPresent(why -> found.put(Kind.WRONG_CLOCK, why));
         if (fullDisk.get() >= CHECKS_UNTIL_FULL && loop.writer().diskFull()) {
@@ -258,6 +268,7 @@ public final class Readiness {
                 count(
                         withoutCopies,
                         loop.status().flatMap(it -> it.copies().shortage()).isPresent());
+                refusal = contradiction().filter(_ -> members.isAnyHealthy());
                 var isHealthy = isHealthy();
                 if (!isHealthy || refusesWrites()) {
                     members.ask(isHealthy);

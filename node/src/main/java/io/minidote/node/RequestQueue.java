@@ -126,6 +126,11 @@ final class RequestQueue {
                             .orElse(new Response.Loading(progress)));
             return false;
         }
+        var refusal = here.readiness.refusal();
+        if (refusal.isPresent() && request instanceof Input.SessionRequest) {
+            answer.accept(new Response.Loading(refusal.get()));
+            return false;
+        }
         switch (here.mailbox.offer(request)) {
             case TAKEN -> {
                 return true;

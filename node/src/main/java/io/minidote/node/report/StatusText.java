@@ -75,6 +75,8 @@ public final class StatusText {
                             "serves with a wrong clock";
                     case Serving.Yes() ->
                             reasons.map(why -> "is not ready: " + why).orElse("serves");
+                    case Serving.NotYet(var progress) when kinds.equals(List.of(Unready.Kind.CONTRADICTED)) ->
+                            "does not serve: " + progress;
                     case Serving.NotYet(var progress) ->
                             "does not serve yet: " + reasons.orElse(progress);
                 };

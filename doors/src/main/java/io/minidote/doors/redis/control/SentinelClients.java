@@ -75,7 +75,7 @@ public final class SentinelClients {
     public void check(ClientLoops loops) {
         // A node that loads refuses its clients anyway, and `rebuild` waits on its connection.
         var leave =
-                door.replica().serving() instanceof ReplicaAccess.Serving.Yes
+                door.replica().hasLoaded()
                         && door.nodeInfo().shouldClientsLeave();
         if (leave && !haveLeft) {
             door.nodeInfo().substitute().ifPresent(this::announce);
