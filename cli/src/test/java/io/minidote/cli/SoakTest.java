@@ -1,6 +1,5 @@
 package io.minidote.cli;
 
-import java.util.ArrayList;
 import static io.minidote.cli.Operator.says;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -54,6 +54,7 @@ class SoakTest {
                     "--limit-value=256KiB",
                     "--limit-transaction=512KiB",
                     "--log-segment-bytes=1MiB",
+                    "--limit-watch-history=256KiB",
                     "--snapshot-every=2min",
                     "--dedup-window-time=1min");
 

@@ -82,6 +82,8 @@ public enum Capability {
     /// Members that dial out only, and have no vote.
     EDGES(7),
 
+    /// Values of the Spring starter whose signature covers their place, and keys with an end.
+    SIGNED_PLACES(8),
     /// A batch of updates names the run of the update before it.
     CHAINED_BATCHES(8),
     /// Peers without TLS prove a password.

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.state.LostWrites;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
@@ -30,6 +29,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
 import io.minidote.replica.StepLimit;
+import io.minidote.state.LostWrites;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.StablePoint;

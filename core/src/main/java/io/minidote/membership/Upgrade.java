@@ -118,6 +118,14 @@ public record Upgrade(
         return key.bucket().equals(BUCKET);
     }
 
+    /// Whether a member has ever announced a level below that of a capability.
+    public static boolean hasRunBelow(Capability capability, GrowOnlySet announced) {
+        return announced.elements().list().stream()
+                .map(Bytes::toString)
+                .filter(text -> text.startsWith(ACCEPTS) || text.startsWith(REQUIRES))
+                .anyMatch(text -> !capability.isIn(number(text.substring(text.indexOf(' ') + 1))));
+    }
+
     /// A level includes all lower ones.
     private static int highest(GrowOnlySet announced, String prefix) {
         var highest = 0;

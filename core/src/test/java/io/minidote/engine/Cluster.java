@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.state.LostWrites;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -40,6 +39,7 @@ import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.replica.WatchLimits;
 import io.minidote.state.DedupWindow;
+import io.minidote.state.LostWrites;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.SavedState;
 import io.minidote.state.TimeMark;

@@ -1,12 +1,12 @@
 package io.minidote.engine;
 
-import io.minidote.clock.CausalReader;
-import io.minidote.clock.CausalWriter;
-import io.minidote.codec.LostWritesCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.LostWritesCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;

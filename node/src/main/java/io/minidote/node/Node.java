@@ -658,8 +658,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return loop().failure();
     }
 
-    /// Completes when this node has stopped, exceptionally after a failure. All callers share
-    /// this future, so they can't complete or cancel it.
+    /// Completes when this node has stopped, exceptionally after a failure. All callers share this
+    /// future, so they can't complete or cancel it.
     public CompletableFuture<Void> ended() {
         return loop().ended();
     }

@@ -99,8 +99,8 @@ public final class Readiness {
         return Unready.text(reasons());
     }
 
-    /// Why this node refuses requests about data: most members contradict its data, and one of
-    /// them is healthy. Clients that ask no health check would read wrong values otherwise.
+    /// Why this node refuses requests about data: most members contradict its data, and one of them
+    /// is healthy. Clients that ask no health check would read wrong values otherwise.
     Optional<String> refusal() {
         return refusal;
     }

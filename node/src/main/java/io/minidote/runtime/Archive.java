@@ -1,6 +1,5 @@
 package io.minidote.runtime;
 
-import io.minidote.state.LostWrites;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
@@ -8,6 +7,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
 import io.minidote.replica.Action;
+import io.minidote.state.LostWrites;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.storage.DiskFull;
@@ -439,7 +439,8 @@ public final class Archive {
     /// log continues from the merged state only.
     ///
     /// @return whether there was room; if not, the log and the snapshots are as they were
-    boolean adopt(Incarnation incarnation, SavedState saved, LostWrites.Saved lost, long appended) throws IOException {
+    boolean adopt(Incarnation incarnation, SavedState saved, LostWrites.Saved lost, long appended)
+            throws IOException {
         stopSaving();
         var earlierBytes = newestBytes + appended - bytesAtSnapshot;
         incarnation.log().sync();

@@ -1,12 +1,12 @@
 package io.minidote.runtime;
 
-import io.minidote.storage.Disk;
-import io.minidote.state.LostWrites;
 import io.minidote.codec.SavedCodec;
 import io.minidote.engine.Replica;
 import io.minidote.memory.ProcessMemory;
+import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
+import io.minidote.storage.Disk;
 import io.minidote.storage.NodeStorage;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
@@ -104,10 +104,16 @@ public record Incarnation(
         // The replica builds its indexes while this thread checks the log before the snapshot.
         var replay =
                 CompletableFuture.supplyAsync(() -> {
-            var replica = new Replica(storage.replica(), storage.setAside().isEmpty() ? settings : settings.afterStartingOver(), saved);
-            replica.restore(lost);
-            return new LogReplay(replica, saved, points, storage.log().path(""));
-        });
+                    var replica =
+                            new Replica(
+                                    storage.replica(),
+                                    storage.setAside().isEmpty()
+                                            ? settings
+                                            : settings.afterStartingOver(),
+                                    saved);
+                    replica.restore(lost);
+                    return new LogReplay(replica, saved, points, storage.log().path(""));
+                });
         var log =
                 OperationLog.open(
                         disk,

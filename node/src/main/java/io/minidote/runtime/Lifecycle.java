@@ -1,12 +1,12 @@
 package io.minidote.runtime;
 
-import io.minidote.state.LostWrites;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.link.Link;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.storage.NodeStorage;
 import io.minidote.storage.StateFiles;

@@ -2,7 +2,6 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
-import io.minidote.reissue.ArchivedWrites;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.comparison.ComparisonSettings;
@@ -14,6 +13,7 @@ import io.minidote.life.Start;
 import io.minidote.life.Work;
 import io.minidote.link.LinkStatus;
 import io.minidote.memory.ProcessMemory;
+import io.minidote.reissue.ArchivedWrites;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;

@@ -28,7 +28,7 @@ record CheckedFile(String name, int version) {
             return Optional.empty();
         }
         var in = new CausalReader(Bytes.from(content, HEADER, content.limit() - HEADER));
-        return Decoded.of(in, reader::apply) instanceof Decoded.Value<T>(var value)
+        return Decoded.of(in, reader) instanceof Decoded.Value<T>(var value)
                 ? Optional.of(value)
                 : Optional.empty();
     }

@@ -35,11 +35,12 @@ final class RenewedLock implements Closeable {
         if (!renew(0) || !renew(1)) {
             return false;
         }
-        keeper = Thread.ofPlatform()
-                .daemon()
-                .name("minidote-lock")
-                .inheritInheritableThreadLocals(false)
-                .start(this::keep);
+        keeper =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("minidote-lock")
+                        .inheritInheritableThreadLocals(false)
+                        .start(this::keep);
         return true;
     }
 

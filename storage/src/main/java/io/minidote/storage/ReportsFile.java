@@ -1,14 +1,9 @@
 package io.minidote.storage;
 
-import io.minidote.base.Bytes;
-import io.minidote.base.Decoded;
 import io.minidote.broadcast.Stability;
-import io.minidote.clock.CausalReader;
-import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.ReportsCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -6,9 +6,10 @@
 ///
 /// The log consists of preallocated segments, and a segment of _groups_: frames that were written
 /// and synced together. Each group contains the position that was known to be synced when it was
-/// written, and so does a mark that follows each sync. That number distinguishes a crash from damage. Anything that a crash can tear lies
-/// after all these positions, and is removed. Anything broken before one of them was once complete
-/// on disk, so the log refuses to open, and names the place.
+/// written, and so does a mark that follows each sync. That number distinguishes a crash from
+/// damage. Anything that a crash can tear lies after all these positions, and is removed. Anything
+/// broken before one of them was once complete on disk, so the log refuses to open, and names the
+/// place.
 ///
 /// The merge of another replica's state leaves a gap in the log: it continues in a new segment,
 /// whose header names the complete frames, and the snapshot of the merged state has the rest.

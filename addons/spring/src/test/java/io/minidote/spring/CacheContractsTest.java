@@ -9,9 +9,11 @@ import io.minidote.api.Minidote;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.link.Ports;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.spring.Programs.Sites;
+import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.net.InetAddress;
@@ -21,9 +23,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +39,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.ApplicationContext;
 
 /// Loads, and caches at a node that can't do everything.
@@ -40,6 +47,8 @@ class CacheContractsTest {
 
     @EnableCaching
     static class Caching {}
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final ApplicationContextRunner program =
             Programs.plain().withUserConfiguration(Caching.class);
@@ -192,6 +201,116 @@ class CacheContractsTest {
                 assertThat(cache.get(key)).isNull();
             }
         });
+    }
+
+    /// Its text omits the tenant.
+    static final class Account {
+        private final String name;
+        private final Object tenant;
+        private final List<Account> group = new ArrayList<>(List.of(this));
+        private int hash;
+
+        Account(String name, Object tenant) {
+            this.name = name;
+            this.tenant = tenant;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Account it && it.name.equals(name) && it.tenant.equals(tenant);
+        }
+
+        @Override
+        public int hashCode() {
+            hash = name.hashCode() + group.size();
+            return hash;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @Test
+    void keysWithTheSameTextDoNotShareTheirValues() {
+        var makers =
+                List.<Function<String, Object>>of(
+                        tenant -> new Account("ada", tenant),
+                        tenant -> new Account("eve", new Account("shop", List.of(tenant))),
+                        tenant -> new SimpleKey(1, Set.of(new Account("ada", tenant))),
+                        tenant -> ByteBuffer.wrap(Bytes.of(tenant).toArray()));
+        atBothSites(
+                Configuration.defaults(),
+                (sites, kiel, oslo) -> {
+                    for (var key : makers) {
+                        for (var value : Arrays.asList(null, "secret")) {
+                            kiel.put(key.apply("Aa"), value);
+                            sites.settle();
+                            assertThat(oslo.get(key.apply("BB"))).isNull();
+                            assertThat(requireNonNull(oslo.get(key.apply("Aa"))).get())
+                                    .isEqualTo(value);
+                        }
+                        assertThat(oslo.get(key.apply("BB"), () -> "own")).isEqualTo("own");
+                        assertThat(oslo.get(key.apply("BB"), String.class)).isEqualTo("own");
+                        oslo.evict(key.apply("BB"));
+                        assertThat(oslo.get(key.apply("BB"))).isNull();
+
+                        var _ = oslo.retrieve(key.apply("Aa"), CompletableFuture::new);
+                        assertThat(
+                                        oslo.retrieve(
+                                                key.apply("BB"),
+                                                () -> CompletableFuture.completedFuture("own")))
+                                .isCompletedWithValue("own");
+                        sites.settle();
+                    }
+                });
+    }
+
+    @Test
+    void anEvictionThatIsOwedAtAStopReachesThePeers(@TempDir Path folder) {
+        var member =
+                program.withPropertyValues(
+                        "minidote.nodes=kiel@127.0.0.1:%d,oslo@127.0.0.1:%d"
+                                .formatted(Ports.free(), Ports.free()),
+                        "minidote.data.dir=" + folder + "/${minidote.node.name}");
+        var inKiel = member.withPropertyValues("minidote.node.name=kiel");
+        // Without its peer, the node loads beyond the end of the program.
+        inKiel.withPropertyValues("minidote.shutdown.timeout=1s")
+                .run(kiel -> things(kiel).evict("tea"));
+        member.withPropertyValues("minidote.node.name=oslo")
+                .run(oslo ->
+                        inKiel.run(_ -> {
+                            var db = oslo.getBean(Minidote.class);
+                            db.awaitServing(PATIENCE);
+                            await().atMost(PATIENCE)
+                                    .until(() ->
+                                            db.counter("spring-cache-clears", "things").value()
+                                                    == 1);
+                        }));
+        assertThat(folder.resolve("kiel")).isDirectoryNotContaining("glob:**/spring-cache-owed-*");
+    }
+
+    @Test
+    void aStopWaitsForAnOwedClear(@TempDir Path folder) throws IOException {
+        var nodes = "kiel@127.0.0.1:%d,oslo@127.0.0.1:%d".formatted(Ports.free(), Ports.free());
+        var settings = Map.of("nodes", nodes, "node.name", "oslo", "data.dir", folder + "/oslo");
+        var peer = Configuration.load(folder, Optional.empty(), Map.of(), settings);
+        var opened = new ArrayList<Minidote>();
+        program.withPropertyValues(
+                        "minidote.nodes=" + nodes,
+                        "minidote.node.name=kiel",
+                        "minidote.shutdown.timeout=1min",
+                        "minidote.data.dir=" + folder + "/kiel")
+                .run(kiel -> {
+                    things(kiel).clear();
+                    opened.add(Minidote.open(peer));
+                });
+        try (var oslo = opened.getFirst()) {
+            oslo.awaitServing(PATIENCE);
+            await().atMost(PATIENCE)
+                    .until(() -> oslo.counter("spring-cache-clears", "things").value() == 1);
+        }
     }
 
     @Test

@@ -68,12 +68,16 @@ class ClassChangesTest {
                         "{\"value\":{\"@class\":\"io.minidote.spring.PlainV1\",\"name\":\"tea\"}}");
         Programs.inMemory()
                 .run(context ->
-                        assertThat(StoredValues.of(context).decodeCached(stored, "a value"))
+                        assertThat(
+                                        StoredValues.of(context, () -> 6)
+                                                .decodeCached(stored, "a value"))
                                 .isPresent());
         Programs.inMemory()
                 .withClassLoader(new Reloading(PlainV1.class, "V2").loader())
                 .run(context ->
-                        assertThat(StoredValues.of(context).decodeCached(stored, "a value"))
+                        assertThat(
+                                        StoredValues.of(context, () -> 6)
+                                                .decodeCached(stored, "a value"))
                                 .isEmpty());
     }
 

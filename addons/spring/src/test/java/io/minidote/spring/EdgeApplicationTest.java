@@ -8,8 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.Minidote;
 import io.minidote.link.Ports;
+import io.minidote.storage.FileDisk;
+import io.minidote.storage.TimeFloorFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,33 @@ class EdgeApplicationTest {
                 assertThat(prices(hub).get("tea")).isNull();
                 assertThat(prices(hub).get("rice", Integer.class)).isEqualTo(2);
             });
+        });
+    }
+
+    /// An edge that has lost its date starts with the latest time that it knew.
+    @Test
+    void sessionsAndCachesUseTheTimeOfTheNode() throws IOException {
+        var shop =
+                application("shop17")
+                        .withPropertyValues(
+                                "minidote.node.role=edge", "minidote.cache.time-to-live=10m");
+        application("centre")
+                .withPropertyValues("minidote.peer.port=" + hubPort)
+                .run(_ -> shop.run(EdgeApplicationTest::awaitHealth));
+        var later = Instant.now().plus(Duration.ofMinutes(40));
+        TimeFloorFile.write(FileDisk.in(folder.resolve("shop17/log")), later);
+        shop.run(edge -> {
+            awaitHealth(edge);
+            assertThat(edge.getBean(Minidote.class).node().now()).isAfter(later.minusSeconds(1));
+            prices(edge).put("tea", 3);
+            assertThat(prices(edge).get("tea", Integer.class)).isEqualTo(3);
+            var id = logIn(edge, "ada");
+            var session = Sessions.find(edge, id);
+            session.setLastAccessedTime(Instant.now()); // as Spring's filter does
+            assertThat(session.isExpired()).isFalse();
+            assertThat(session.getLastAccessedTime()).isAfter(later.minusSeconds(2));
+            sessions(edge).save(session);
+            assertThat(sessions(edge).findById(id)).isNotNull();
         });
     }
 

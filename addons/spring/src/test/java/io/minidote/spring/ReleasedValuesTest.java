@@ -57,6 +57,7 @@ class ReleasedValuesTest {
         program.withPropertyValues("minidote.in-memory=true")
                 .withClassLoader(new FilteredClassLoader(lacking))
                 .run(context -> {
+                    StoredKeys.acceptUnsigned(context);
                     var db = context.getBean(Minidote.class);
                     var session = db.map("spring-sessions", "old");
                     var now = Long.toString(Instant.now().toEpochMilli());
@@ -111,7 +112,7 @@ class ReleasedValuesTest {
                     Programs.inMemory()
                             .run(restored ->
                                     assertThat(
-                                                    StoredValues.of(restored)
+                                                    StoredValues.of(restored, () -> 6)
                                                             .decode(withoutKey, "a value"))
                                             .contains(SAMPLES.getFirst()));
                     assertThat(StoredValues.of(context).encode("tea").text()).doesNotStartWith("{");

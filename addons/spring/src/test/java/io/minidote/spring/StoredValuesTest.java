@@ -280,10 +280,14 @@ class StoredValuesTest {
         var json = Bytes.of("{\"value\":[\"java.util.concurrent.atomic.AtomicLong\",1]}");
         Programs.inMemory()
                 .run(context ->
-                        assertThat(StoredValues.of(context).decode(json, "a value")).isEmpty());
+                        assertThat(StoredValues.of(context, () -> 6).decode(json, "a value"))
+                                .isEmpty());
         Programs.inMemory("minidote.trusted-packages[0]=java.util.concurrent.atomic")
                 .run(context ->
-                        assertThat(StoredValues.of(context).decode(json, "a value").orElseThrow())
+                        assertThat(
+                                        StoredValues.of(context, () -> 6)
+                                                .decode(json, "a value")
+                                                .orElseThrow())
                                 .hasToString("1"));
     }
 
@@ -412,6 +416,9 @@ class StoredValuesTest {
     private static void withValues(String lacking, Consumer<StoredValues> test) {
         Programs.inMemory()
                 .withClassLoader(new FilteredClassLoader(lacking))
-                .run(context -> test.accept(StoredValues.of(context)));
+                .run(context -> {
+                    StoredKeys.acceptUnsigned(context);
+                    test.accept(StoredValues.of(context));
+                });
     }
 }

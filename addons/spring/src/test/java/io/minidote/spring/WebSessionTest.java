@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
+import io.minidote.base.Decoded;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.spring.Programs.Sites;
@@ -26,6 +29,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,6 +199,42 @@ class WebSessionTest {
                         .anyMatch(header -> header.startsWith(CLOCK + "=" + newest + ";"));
             }
         });
+    }
+
+    /// With these names, 14 writers have the clock of 50 with usual ones.
+    @Test
+    void theCookieOfManyWritersIsShortAndStillCoversTheirUpdates() {
+        var names = IntStream.range(0, 15).mapToObj(i -> "n" + i + "-".repeat(58) + "x").toList();
+        var patient = Configuration.defaults().with(Setting.SESSION_TIMEOUT, Duration.ofMinutes(1));
+        var all = Minidote.inMemory(names, patient);
+        try {
+            var here = all.getFirst();
+            all.getLast().close(); // nothing becomes stable any more
+            for (var db : all.subList(1, all.size() - 1)) {
+                db.counter("0", "visits").increment(1);
+                here.readObjects(List.of(), db.node().view().clock());
+            }
+            program.withBean(Minidote.class, () -> here)
+                    .run(context -> {
+                        var seen = here.node().view().clock();
+                        assertThat(ClockText.print(seen)).hasSizeGreaterThan(1_024);
+                        var cookie =
+                                clockOf(send(context, (_, _) -> {}, new Cookie("any", "cookie")));
+                        assertThat(cookie).hasSizeLessThan(200);
+                        var clock =
+                                (Decoded.Value<VectorClock>)
+                                        ClockText.parse(cookie.split("\\.", -1)[1]);
+                        assertThat(seen.covers(clock.value())).as("names a later update").isFalse();
+                        assertThat(
+                                        all.get(1)
+                                                .readObjects(List.of(), clock.value())
+                                                .clock()
+                                                .covers(seen))
+                                .isTrue();
+                    });
+        } finally {
+            all.parallelStream().forEach(Minidote::close);
+        }
     }
 
     @Test

@@ -4,12 +4,12 @@ import static io.minidote.runtime.Readable.bytes;
 import static io.minidote.runtime.Readable.count;
 import static io.minidote.runtime.Readable.time;
 
-import io.minidote.reissue.ReissueProgress;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
+import io.minidote.reissue.ReissueProgress;
 import io.minidote.replica.EdgeStatus.Visit;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
@@ -75,7 +75,8 @@ public final class StatusText {
                             "serves with a wrong clock";
                     case Serving.Yes() ->
                             reasons.map(why -> "is not ready: " + why).orElse("serves");
-                    case Serving.NotYet(var progress) when kinds.equals(List.of(Unready.Kind.CONTRADICTED)) ->
+                    case Serving.NotYet(var progress)
+                            when kinds.equals(List.of(Unready.Kind.CONTRADICTED)) ->
                             "does not serve: " + progress;
                     case Serving.NotYet(var progress) ->
                             "does not serve yet: " + reasons.orElse(progress);

@@ -1,7 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.storage.OperationLog;
-import io.minidote.replica.Action;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -10,6 +8,7 @@ import io.minidote.life.Ending;
 import io.minidote.life.NodeLife;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.RequestId;
@@ -28,6 +27,7 @@ import io.minidote.state.View;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
+import io.minidote.storage.OperationLog;
 import io.minidote.storage.Retention;
 import io.minidote.store.Layout;
 import java.io.IOException;

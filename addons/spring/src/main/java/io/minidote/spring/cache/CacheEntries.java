@@ -11,7 +11,6 @@ import io.minidote.spring.store.Store;
 import io.minidote.spring.store.Store.Copies;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +70,10 @@ final class CacheEntries {
         }
         view.forEachKey(CLEARS, name -> names.add(name.text()));
         return names;
+    }
+
+    Bytes bucket() {
+        return bucket;
     }
 
     /// The content of a valid entry.
@@ -168,7 +171,7 @@ final class CacheEntries {
                         life.isZero()
                                 ? new Expiry.Operation.Reset()
                                 : new Expiry.Operation.ExpireAt(
-                                        Instant.now().plus(life).toEpochMilli())));
+                                        store.now().plus(life).toEpochMilli())));
     }
 
     private Change<?, ?, ?> removal(Bytes place) {

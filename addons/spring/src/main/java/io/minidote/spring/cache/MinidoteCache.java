@@ -4,6 +4,7 @@ import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.node.Setting;
 import io.minidote.spring.store.Store;
 import io.minidote.spring.values.StoredValues;
@@ -33,6 +34,17 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     private static final Bytes VALUE = Bytes.copyOf(new byte[] {1});
 
+    /// Precedes the hash of a key's fields, which the content follows.
+    private static final Bytes OF_FIELDS = Bytes.copyOf(new byte[] {2});
+
+    /// The entry of a key.
+    ///
+    /// @param prefix begins the content, and tells keys with the same place apart
+    private record Slot(Bytes place, Bytes prefix) {}
+
+    /// An asynchronous load for the key with this prefix.
+    private record Running(Bytes prefix, CompletableFuture<?> result) {}
+
     /// The thread that completes a future may be an event loop, which must not wait for the disk.
     private static final Executor ELSEWHERE = Thread::startVirtualThread;
 
@@ -47,19 +59,24 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     private final KeyLocks locks = new KeyLocks();
 
     /// The asynchronous loads that later callers may join.
-    private final Map<Bytes, CompletableFuture<?>> loads = new ConcurrentHashMap<>();
+    private final Map<Bytes, Running> loads = new ConcurrentHashMap<>();
 
     /// The kinds of problems that are in the log.
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    MinidoteCache(String name, Store store, StoredValues values, Duration timeToLive) {
+    MinidoteCache(
+            String name, Store store, StoredValues values, Duration timeToLive, OwedMarks marks) {
         super(true);
         this.name = name;
         this.store = store;
         this.values = values;
         maxKeyBytes = store.db().node().configuration().get(Setting.LIMIT_VALUE);
         entries = new CacheEntries(store, name, timeToLive);
-        owed = new OwedRemovals(store, entries);
+        owed = new OwedRemovals(name, marks, store, entries);
+    }
+
+    OwedRemovals owed() {
+        return owed;
     }
 
     @Override
@@ -76,22 +93,30 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        return place(key).flatMap(this::find).orElse(null);
+        return slot(key).flatMap(this::find).orElse(null);
     }
 
-    private Optional<Object> find(Bytes place) {
+    private Optional<Object> find(Slot slot) {
         try {
-            return owed.settle() ? entries.read(place).flatMap(this::decode) : Optional.empty();
+            return owed.settle()
+                    ? entries.read(slot.place()).flatMap(stored -> decode(slot, stored))
+                    : Optional.empty();
         } catch (NotDone notServing) {
             return Optional.empty();
         }
     }
 
-    private Optional<Object> decode(Bytes content) {
+    private Optional<Object> decode(Slot slot, Bytes stored) {
+        if (!stored.startsWith(slot.prefix())) {
+            return Optional.empty();
+        }
+        var content = stored.slice(slot.prefix().length(), stored.length());
         return content.startsWith(NULL)
                 ? Optional.of(NullValue.INSTANCE)
-                : values.decodeCached(
-                        content.slice(1, content.length()), "an entry of the cache " + name);
+                : valuesOf(slot)
+                        .decodeCached(
+                                content.slice(1, content.length()),
+                                "an entry of the cache " + name);
     }
 
     /// A look-up that completes later would make Spring call the method on another thread.
@@ -105,15 +130,16 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        placeToChange(key).ifPresent(place -> put(place, value));
+        textToChange(key).ifPresent(text -> put(text.place(), slot(key, text), value));
     }
 
     /// A value that is not stored must still replace the older one.
-    private void put(Bytes place, @Nullable Object value) {
+    private void put(Bytes place, Optional<Slot> slot, @Nullable Object value) {
         loads.remove(place);
         try {
             if (owed.settle()) {
-                if (!store(value, content -> entries.put(place, content))) {
+                if (slot.isEmpty()
+                        || !store(slot.get(), value, content -> entries.put(place, content))) {
                     entries.remove(place);
                 }
                 return;
@@ -125,9 +151,13 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     }
 
     /// @return whether the value was accepted
-    private boolean store(@Nullable Object value, Consumer<Bytes> update) {
+    private boolean store(Slot slot, @Nullable Object value, Consumer<Bytes> update) {
         try {
-            update.accept(value == null ? NULL : ByteWriter.joined(VALUE, values.encode(value)));
+            update.accept(
+                    value == null
+                            ? ByteWriter.joined(slot.prefix(), NULL)
+                            : ByteWriter.joined(
+                                    slot.prefix(), VALUE, valuesOf(slot).encode(value)));
             return true;
         } catch (IllegalArgumentException | NotDone.Refused unfit) {
             report("a value", value, unfit);
@@ -140,14 +170,14 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     /// Atomic among the threads of this program.
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        var place = place(key).orElse(null);
-        if (place == null) {
+        var slot = slot(key).orElse(null);
+        if (slot == null) {
             return null;
         }
-        try (var _ = locks.take(place)) {
-            var present = find(place).orElse(null);
+        try (var _ = locks.take(slot.place())) {
+            var present = find(slot).orElse(null);
             if (present == null) {
-                put(place, value);
+                put(slot.place(), Optional.of(slot), value);
             }
             return toValueWrapper(present);
         }
@@ -158,24 +188,24 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     /// One thread of this program loads a missing value, and the others wait for it.
     @Override
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        var place = place(key).orElse(null);
-        if (place == null) {
+        var slot = slot(key).orElse(null);
+        if (slot == null) {
             return call(key, loader);
         }
-        var present = find(place);
+        var present = find(slot);
         if (present.isEmpty()) {
-            try (var _ = locks.take(place)) {
-                present = find(place);
+            try (var _ = locks.take(slot.place())) {
+                present = find(slot);
                 if (present.isEmpty()) {
-                    return load(place, key, loader);
+                    return load(slot, key, loader);
                 }
             }
         }
         return value(present.get());
     }
 
-    private <T> @Nullable T load(Bytes place, Object key, Callable<T> loader) {
-        var load = new Load(place);
+    private <T> @Nullable T load(Slot slot, Object key, Callable<T> loader) {
+        var load = new Load(slot);
         T value;
         try {
             value = call(key, loader);
@@ -199,30 +229,33 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     @Override
     @SuppressWarnings({"unchecked", "NullAway"}) // the caller knows the type, which may have null
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        var place = place(key).orElse(null);
-        if (place == null) {
+        var slot = slot(key).orElse(null);
+        if (slot == null) {
             return loader.get();
         }
-        var present = find(place);
+        var present = find(slot);
         if (present.isPresent()) {
             return CompletableFuture.completedFuture(value(present.get()));
         }
         var result = new CompletableFuture<T>();
-        var running = loads.putIfAbsent(place, result);
+        var own = new Running(slot.prefix(), result);
+        var running = loads.putIfAbsent(slot.place(), own);
         if (running != null) {
-            return (CompletableFuture<T>) running.copy();
+            return running.prefix().equals(slot.prefix())
+                    ? (CompletableFuture<T>) running.result().copy()
+                    : loader.get();
         }
-        var _ = result.whenComplete((_, _) -> loads.remove(place, result));
-        find(place) // another load may have just ended
+        var _ = result.whenComplete((_, _) -> loads.remove(slot.place(), own));
+        find(slot) // another load may have just ended
                 .ifPresentOrElse(
                         stored -> result.complete(value(stored)),
-                        () -> begin(place, loader, result));
+                        () -> begin(slot, loader, result));
         return result.copy();
     }
 
     private <T> void begin(
-            Bytes place, Supplier<CompletableFuture<T>> loader, CompletableFuture<T> result) {
-        var load = new Load(place);
+            Slot slot, Supplier<CompletableFuture<T>> loader, CompletableFuture<T> result) {
+        var load = new Load(slot);
         CompletableFuture<T> loaded;
         try {
             loaded = loader.get();
@@ -251,11 +284,13 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     /// One load with its ticket. Without a ticket it stores nothing.
     private final class Load {
+        private final Slot slot;
         private final Bytes place;
         private final Optional<Bytes> ticket;
 
-        Load(Bytes place) {
-            this.place = place;
+        Load(Slot slot) {
+            this.slot = slot;
+            place = slot.place();
             ticket = takeTicket();
         }
 
@@ -269,12 +304,13 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
         /// An entry that this instance can't read is in the way.
         private Optional<Bytes> unreadable() {
-            return entries.read(place).filter(content -> decode(content).isEmpty());
+            return entries.read(place).filter(content -> decode(slot, content).isEmpty());
         }
 
         void finish(@Nullable Object value) {
             if (ticket.isPresent()
                     && !store(
+                            slot,
                             value,
                             content -> entries.redeem(place, ticket.get(), Optional.of(content)))) {
                 abandon();
@@ -294,7 +330,8 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     public void evict(Object key) {
-        placeToChange(key)
+        textToChange(key)
+                .map(CacheKeys.Text::place)
                 .ifPresent(place -> {
                     loads.remove(place);
                     remove(() -> entries.evict(List.of(place)), () -> owed.addEviction(place));
@@ -338,16 +375,37 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     // --- keys and values
 
-    private Optional<Bytes> place(Object key) {
-        return place(key, () -> {});
+    private Optional<Slot> slot(Object key) {
+        return text(key, () -> {}).flatMap(text -> slot(key, text));
+    }
+
+    /// An instance of release 0.8 would give the entry of a vague key to any key with that text.
+    private Optional<Slot> slot(Object key, CacheKeys.Text text) {
+        if (!text.isVague()) {
+            return Optional.of(new Slot(text.place(), Bytes.EMPTY));
+        }
+        if (!Capability.SIGNED_PLACES.isIn(store.view().level())) {
+            return Optional.empty();
+        }
+        try {
+            var prefix = ByteWriter.joined(OF_FIELDS, CacheKeys.hashOfFields(key));
+            return Optional.of(new Slot(text.place(), prefix));
+        } catch (IllegalArgumentException unfit) {
+            report("a key", key, unfit);
+            return Optional.empty();
+        }
+    }
+
+    private StoredValues valuesOf(Slot slot) {
+        return values.at(StoredValues.place(entries.bucket(), slot.place(), slot.prefix()));
     }
 
     /// A key whose text fails may have an entry, and only a clear removes that.
-    private Optional<Bytes> placeToChange(Object key) {
-        return place(key, this::clear);
+    private Optional<CacheKeys.Text> textToChange(Object key) {
+        return text(key, this::clear);
     }
 
-    private Optional<Bytes> place(Object key, Runnable onFailedText) {
+    private Optional<CacheKeys.Text> text(Object key, Runnable onFailedText) {
         try {
             return Optional.of(CacheKeys.of(key, maxKeyBytes));
         } catch (IllegalArgumentException unfit) {

@@ -3,6 +3,7 @@ package io.minidote.spring.cache;
 import io.minidote.api.Minidote;
 import io.minidote.spring.MinidoteAutoConfiguration;
 import io.minidote.spring.values.StoredValues;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,7 +35,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 public class MinidoteCacheAutoConfiguration {
 
     @Bean
-    CacheManager cacheManager(Minidote minidote, ConfigurableApplicationContext context) {
+    CacheManager cacheManager(Minidote minidote, ConfigurableApplicationContext context)
+            throws IOException {
         if (minidote.node().configuration().shards().isPresent()) {
             throw new IllegalStateException(
                     "Minidote's caches need a database without shards; choose another store by spring.cache.type");

@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The evictions and the clear that a node has refused, because it loads, is busy or is full. They
-/// are repeated until it accepts them. Until then the cache has no valid entry at this instance.
+/// are repeated until it accepts them. Until then the cache has no valid entry at this instance,
+/// and it has one of the [OwedMarks].
 final class OwedRemovals {
 
     /// More evictions become one clear.
@@ -21,14 +22,19 @@ final class OwedRemovals {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwedRemovals.class);
 
+    private final String cache;
+    private final OwedMarks marks;
     private final Store store;
     private final CacheEntries entries;
     private final Set<Bytes> evictions = new HashSet<>();
     private boolean owesClear;
     private boolean isRepeating;
+    private boolean isMarked;
     private volatile boolean owesAny;
 
-    OwedRemovals(Store store, CacheEntries entries) {
+    OwedRemovals(String cache, OwedMarks marks, Store store, CacheEntries entries) {
+        this.cache = cache;
+        this.marks = marks;
         this.store = store;
         this.entries = entries;
     }
@@ -50,6 +56,7 @@ final class OwedRemovals {
 
     private void owe() {
         owesAny = true;
+        isMarked = isMarked || marks.add(cache);
         if (!isRepeating) {
             isRepeating = true;
             Thread.ofVirtual().name("minidote-cache-removals").start(this::repeat);
@@ -73,6 +80,18 @@ final class OwedRemovals {
         return store.serves() && (!owesAny || pay());
     }
 
+    /// Tries again until a deadline of [System#nanoTime], because the instance stops.
+    void settleBy(long deadline) {
+        while (owesAny && !settle() && !store.hasStopped() && deadline - System.nanoTime() > 0) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+        if (owesAny) {
+            LOG.warn(
+                    "other instances may keep outdated entries of the cache {} until this one starts again: its node has refused their removal",
+                    cache);
+        }
+    }
+
     private synchronized boolean pay() {
         try {
             if (owesClear) {
@@ -82,6 +101,8 @@ final class OwedRemovals {
             entries.evict(evictions);
             evictions.clear();
             owesAny = false;
+            isMarked = false;
+            marks.remove(cache);
         } catch (NotDone refused) {
             LOG.debug("removals from a cache are repeated later: {}", refused.getMessage());
         }

@@ -2,9 +2,12 @@ package io.minidote.spring.session;
 
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
+import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.replica.Change;
+import io.minidote.spring.store.Store;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -36,6 +39,13 @@ final class ClockFilter extends OncePerRequestFilter implements Ordered {
 
     /// Waiting requests take at most this number of the server's threads.
     private static final int MAX_WAITING = 64;
+
+    /// The characters of a clock at most. Proxies limit all headers of a response to 4 KiB.
+    private static final int LONGEST = 1_024;
+
+    /// A key that never exists. Its deletion is an update, which even a full node accepts.
+    private static final Change<?, ?, ?> MARK =
+            Store.deletion(Bytes.of("spring-clock"), Bytes.of("mark"));
 
     private static final String UNKNOWN_CLUSTER = "0";
 
@@ -136,6 +146,24 @@ final class ClockFilter extends OncePerRequestFilter implements Ordered {
         }
     }
 
+    /// Makes an update, which follows all that this node has. Returns the clock after it.
+    private Optional<VectorClock> mark() {
+        try {
+            new Store(db).update(List.of(MARK));
+        } catch (NotDone refused) {
+            // The latest own update still follows the user's writes.
+        }
+        return present();
+    }
+
+    /// No node shows an update without those that it follows.
+    private VectorClock ownPart(VectorClock clock) {
+        return db.node()
+                .status()
+                .map(status -> VectorClock.EMPTY.with(status.self(), clock.get(status.self())))
+                .orElse(VectorClock.EMPTY);
+    }
+
     /// The cookie of one response. It is replaced until the headers leave.
     private final class ClockCookie {
         private final HttpServletRequest request;
@@ -166,11 +194,17 @@ final class ClockFilter extends OncePerRequestFilter implements Ordered {
 
         private void send(VectorClock clock) {
             sent = clock;
+            var text = ClockText.print(clock);
+            if (text.length() > LONGEST) { // every member has the stable updates
+                text = ClockText.print(db.node().view().stable().lacking(clock));
+            }
+            if (text.length() > LONGEST) {
+                sent = mark().orElse(clock);
+                text = ClockText.print(ownPart(sent));
+            }
             var others = new ArrayList<>(response.getHeaders(HttpHeaders.SET_COOKIE));
             others.removeIf(header -> header.startsWith(COOKIE + "="));
-            var cookie =
-                    ResponseCookie.from(COOKIE, cluster() + "." + ClockText.print(clock))
-                            .maxAge(LIFETIME);
+            var cookie = ResponseCookie.from(COOKIE, cluster() + "." + text).maxAge(LIFETIME);
             response.setHeader(HttpHeaders.SET_COOKIE, rules.apply(cookie, request).toString());
             others.forEach(header -> response.addHeader(HttpHeaders.SET_COOKIE, header));
         }

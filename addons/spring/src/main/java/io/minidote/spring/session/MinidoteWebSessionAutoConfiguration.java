@@ -2,8 +2,8 @@ package io.minidote.spring.session;
 
 import io.minidote.api.Minidote;
 import io.minidote.spring.MinidoteAutoConfiguration;
+import io.minidote.spring.store.SessionTimeout;
 import io.minidote.spring.values.StoredValues;
-import java.time.temporal.ChronoUnit;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -11,7 +11,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -51,16 +50,11 @@ public class MinidoteWebSessionAutoConfiguration {
             throw new IllegalStateException(
                     "Minidote's web sessions need a database without shards; add another store of Spring Session, or remove that dependency");
         }
-        var text =
-                context.getEnvironment()
-                        .resolvePlaceholders(
-                                "${spring.session.timeout:${server.servlet.session.timeout:30m}}");
-        var timeout = DurationStyle.detectAndParse(text, ChronoUnit.SECONDS);
         return new WebSessions(
                 minidote,
                 StoredValues.of(context),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
-                timeout,
+                SessionTimeout.of(context.getEnvironment()),
                 new SessionListeners(context));
     }
 

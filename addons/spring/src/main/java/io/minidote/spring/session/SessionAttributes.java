@@ -28,6 +28,10 @@ final class SessionAttributes {
             Map<String, Bytes> contents) {}
 
     private final StoredValues values;
+
+    /// The session as it was read.
+    private final StoredSession stored;
+
     private final Map<String, Bytes> unused;
     private final Map<String, Object> objects = new HashMap<>();
 
@@ -37,15 +41,17 @@ final class SessionAttributes {
     /// The names that were set or removed.
     private final Set<String> touched = new HashSet<>();
 
-    SessionAttributes(StoredValues values, Map<String, Bytes> stored) {
+    SessionAttributes(StoredValues values, StoredSession stored) {
         this.values = values;
-        unused = new HashMap<>(stored);
+        this.stored = stored;
+        unused = stored.attributes();
     }
 
     @Nullable Object get(String name) {
-        var stored = unused.get(name);
-        if (stored != null) {
-            values.decode(stored, "the session's attribute " + name)
+        var bytes = unused.get(name);
+        if (bytes != null) {
+            values.at(StoredSession.place(stored.id(), name))
+                    .decode(bytes, stored.seal(name), "the session's attribute " + name)
                     .ifPresent(object -> {
                         objects.put(name, object);
                         contents.put(name, values.content(object));
@@ -74,8 +80,9 @@ final class SessionAttributes {
         return previous;
     }
 
+    /// @param id under which they will be stored
     /// @throws IllegalArgumentException if a value can't be stored
-    Changes changes() {
+    Changes changes(String id) {
         var changes = new Changes(new HashMap<>(), new HashSet<>(), new HashMap<>());
         touched.forEach(name -> changes.values().put(name, Optional.empty()));
         objects.forEach((name, object) -> {
@@ -83,7 +90,11 @@ final class SessionAttributes {
             changes.contents().put(name, content);
             var isSame = Objects.equals(content, contents.get(name));
             if (!isSame || touched.contains(name)) {
-                changes.values().put(name, Optional.of(values.encode(object)));
+                changes.values()
+                        .put(
+                                name,
+                                Optional.of(
+                                        values.at(StoredSession.place(id, name)).encode(object)));
                 if (isSame) {
                     changes.repeated().add(name);
                 }

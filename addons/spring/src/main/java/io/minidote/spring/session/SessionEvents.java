@@ -157,7 +157,7 @@ final class SessionEvents implements WebSession.Observer {
 
     /// Notes the sessions that may have ended without a change. Called each second.
     void tick() {
-        var now = Instant.now();
+        var now = store.now();
         synchronized (this) {
             known.forEach((id, entry) -> {
                 if (entry.isRevocable || !now.isBefore(entry.end)) {
@@ -231,8 +231,8 @@ final class SessionEvents implements WebSession.Observer {
                 () -> listeners.publish(new SessionCreatedEvent(this, opening.apply(stored))));
     }
 
-    private static boolean isAlive(StoredSession stored, View view) {
-        return stored.exists() && !stored.isExpired() && !stored.isRevokedIn(view);
+    private boolean isAlive(StoredSession stored, View view) {
+        return stored.exists() && !stored.isExpiredAt(store.now()) && !stored.isRevokedIn(view);
     }
 
     private void end(String id) {

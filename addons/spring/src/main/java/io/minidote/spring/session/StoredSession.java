@@ -8,6 +8,8 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.spring.store.Store;
+import io.minidote.spring.values.Sealer;
+import io.minidote.spring.values.StoredValues;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +49,7 @@ record StoredSession(String id, RecursiveResetMap map) {
     private static final String FORMER_ID = "former";
     private static final String LOGIN = "login";
     private static final String ATTRIBUTE = "attribute:";
+    private static final String SEAL = "seal:";
 
     /// Stands for the timeout 0, which is none. Release 0.7 reads a stored 0 as an immediate one.
     private static final long ZERO_TIMEOUT = -1;
@@ -106,8 +109,8 @@ record StoredSession(String id, RecursiveResetMap map) {
         return millis < 0 ? Instant.MAX : accessed().plusMillis(millis);
     }
 
-    boolean isExpired() {
-        return !Instant.now().isBefore(end());
+    boolean isExpiredAt(Instant now) {
+        return !now.isBefore(end());
     }
 
     /// The id before the latest change of it.
@@ -125,6 +128,15 @@ record StoredSession(String id, RecursiveResetMap map) {
 
     Optional<Bytes> attribute(String name) {
         return value(ATTRIBUTE + name);
+    }
+
+    /// The seal of an attribute; empty bytes for none.
+    Bytes seal(String name) {
+        return value(SEAL + name).orElse(Bytes.EMPTY);
+    }
+
+    static Bytes place(String id, String attribute) {
+        return StoredValues.place(BUCKET, Bytes.of(id), Bytes.of(attribute));
     }
 
     Map<String, Bytes> attributes() {
@@ -160,7 +172,7 @@ record StoredSession(String id, RecursiveResetMap map) {
     // --- changing
 
     /// None if the session has ended since the request read it.
-    List<Change<?, ?, ?>> changes(Save save) {
+    List<Change<?, ?, ?>> changes(Save save, Sealer sealer) {
         if (save.created().isEmpty() && !exists()) {
             return List.of();
         }
@@ -172,6 +184,7 @@ record StoredSession(String id, RecursiveResetMap map) {
         if (!to.equals(id)) {
             changes.addAll(move(to));
         }
+        changes.addAll(seals(save, sealer));
         changes.addAll(changes(to, save.attributes()));
         var accessed = Math.max(save.accessed().toEpochMilli(), number(ACCESSED).orElse(0));
         changes.add(assignment(to, ACCESSED, Bytes.of(accessed)));
@@ -192,11 +205,27 @@ record StoredSession(String id, RecursiveResetMap map) {
         return changes;
     }
 
+    /// Keeps the unchanged attributes valid under a new id, and after the end of their key.
+    private List<Change<?, ?, ?>> seals(Save save, Sealer sealer) {
+        var changes = new ArrayList<Change<?, ?, ?>>();
+        attributes()
+                .forEach((name, value) -> {
+                    if (!save.attributes().containsKey(name)) {
+                        sealer.renew(value, seal(name), place(id, name), place(save.id(), name))
+                                .ifPresent(seal ->
+                                        changes.add(assignment(save.id(), SEAL + name, seal)));
+                    }
+                });
+        return changes;
+    }
+
     private List<Change<?, ?, ?>> move(String to) {
         var changes = new ArrayList<Change<?, ?, ?>>();
         for (var field : map.names()) {
             var name = field.key().text();
-            value(name).ifPresent(value -> changes.add(assignment(to, name, value)));
+            if (!name.startsWith(SEAL)) {
+                value(name).ifPresent(value -> changes.add(assignment(to, name, value)));
+            }
         }
         changes.add(assignment(to, FORMER_ID, Bytes.of(id)));
         if (hasUser()) {
@@ -211,14 +240,17 @@ record StoredSession(String id, RecursiveResetMap map) {
         return exists() ? changes(id, attributes) : List.of();
     }
 
-    private static List<Change<?, ?, ?>> changes(
-            String id, Map<String, Optional<Bytes>> attributes) {
+    private List<Change<?, ?, ?>> changes(String to, Map<String, Optional<Bytes>> attributes) {
         var changes = new ArrayList<Change<?, ?, ?>>();
-        attributes.forEach((name, value) ->
-                changes.add(
-                        value.isPresent()
-                                ? assignment(id, ATTRIBUTE + name, value.get())
-                                : removal(id, name)));
+        attributes.forEach((name, value) -> {
+            changes.add(
+                    value.isPresent()
+                            ? assignment(to, ATTRIBUTE + name, value.get())
+                            : removal(to, ATTRIBUTE + name));
+            if (value(SEAL + name).isPresent()) {
+                changes.add(removal(to, SEAL + name));
+            }
+        });
         return changes;
     }
 
@@ -229,11 +261,11 @@ record StoredSession(String id, RecursiveResetMap map) {
     /// The deletion, and the revocation of a login.
     ///
     /// @param hasPeers whether another node may be giving the session a new id
-    List<Change<?, ?, ?>> logout(boolean hasPeers) {
+    List<Change<?, ?, ?>> logout(boolean hasPeers, Instant now) {
         if (exists() && !(hasPeers && hasUser())) {
             return List.of(deletion());
         }
-        var end = Instant.now().plus(REVOCATION_LIFE).toEpochMilli();
+        var end = now.plus(REVOCATION_LIFE).toEpochMilli();
         return List.of(
                 deletion(),
                 new Change<>(
@@ -249,8 +281,8 @@ record StoredSession(String id, RecursiveResetMap map) {
         return new Change<>(key(id), new RecursiveResetMap.Operation.Update(change));
     }
 
-    private static Change<?, ?, ?> removal(String id, String attribute) {
-        var fields = List.<Field<?, ?, ?>>of(field(ATTRIBUTE + attribute));
+    private static Change<?, ?, ?> removal(String id, String name) {
+        var fields = List.<Field<?, ?, ?>>of(field(name));
         return new Change<>(key(id), new RecursiveResetMap.Operation.Remove(fields));
     }
 

@@ -1,9 +1,10 @@
 package io.minidote.spring.session;
 
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.spring.store.Store;
 import io.minidote.spring.values.StoredValues;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.Session;
@@ -14,7 +15,7 @@ import org.springframework.session.SessionIdGenerator;
 final class WebSession implements Session {
 
     /// The parts that all sessions of a repository share.
-    record Parts(StoredValues values, SessionIdGenerator ids, Observer observer) {}
+    record Parts(Store store, StoredValues values, SessionIdGenerator ids, Observer observer) {}
 
     /// Learns of the changes that the program makes.
     interface Observer {
@@ -43,9 +44,11 @@ final class WebSession implements Session {
         this.parts = parts;
         this.timeout = timeout;
         id = parts.ids().generate();
-        created = Instant.now();
+        created = parts.store().now();
         accessed = created;
-        attributes = new SessionAttributes(parts.values(), Map.of());
+        attributes =
+                new SessionAttributes(
+                        parts.values(), new StoredSession(id, RecursiveResetMap.TYPE.empty()));
         hasNewTimeout = true;
     }
 
@@ -56,7 +59,7 @@ final class WebSession implements Session {
         created = stored.created();
         accessed = stored.accessed();
         timeout = stored.timeout();
-        attributes = new SessionAttributes(parts.values(), stored.attributes());
+        attributes = new SessionAttributes(parts.values(), stored);
     }
 
     /// As in a servlet container, a timeout of 0 is none.
@@ -111,9 +114,10 @@ final class WebSession implements Session {
         return created;
     }
 
+    /// Spring passes the time of the machine.
     @Override
     public synchronized void setLastAccessedTime(Instant time) {
-        accessed = time;
+        accessed = parts.store().fromMachine(time);
         hasNewAccess = true;
     }
 
@@ -135,6 +139,6 @@ final class WebSession implements Session {
 
     @Override
     public boolean isExpired() {
-        return !Instant.now().isBefore(end());
+        return !parts.store().now().isBefore(end());
     }
 }

@@ -50,7 +50,7 @@ final class WebSessions
         follower = new SessionFollower(store);
         changes = new SessionChanges(store, follower::wake);
         events = new SessionEvents(store, listeners, this::open, changes);
-        parts = new WebSession.Parts(values, ids, events);
+        parts = new WebSession.Parts(store, values, ids, events);
         users = new UserIndex(store, parts);
     }
 
@@ -71,7 +71,9 @@ final class WebSessions
 
     private Optional<StoredSession> read(String id) {
         var stored = new StoredSession(id, store.db().read(StoredSession.key(id)));
-        return stored.exists() && !stored.isExpired() && !stored.isRevokedIn(store.view())
+        return stored.exists()
+                        && !stored.isExpiredAt(store.now())
+                        && !stored.isRevokedIn(store.view())
                 ? Optional.of(stored)
                 : Optional.empty();
     }
@@ -96,7 +98,7 @@ final class WebSessions
     @Override
     public void save(WebSession session) {
         synchronized (session) {
-            var attributes = session.attributes.changes();
+            var attributes = session.attributes.changes(session.getId());
             var storedId = session.storedId;
             var hasNewForm = !session.getId().equals(storedId) || session.hasNewTimeout;
             if (!hasNewForm && !session.hasNewAccess && attributes.values().isEmpty()) {
@@ -141,7 +143,8 @@ final class WebSessions
                         .sum();
         try {
             var copies = hasNewForm || !news.isEmpty() ? Copies.CONFIGURED : Copies.NONE;
-            update(id, copies, bytes, stored -> stored.changes(save));
+            var sealer = parts.values().sealer();
+            update(id, copies, bytes, stored -> stored.changes(save, sealer));
         } catch (NotDone.OutOfMemory
                 | NotDone.NoRoom
                 | NotDone.NoReplicas
@@ -180,7 +183,7 @@ final class WebSessions
     private void logOut(String id) {
         var hasPeers = store.view().membership().members().size() > 1;
         try {
-            updateHereAtLeast(id, stored -> stored.logout(hasPeers));
+            updateHereAtLeast(id, stored -> stored.logout(hasPeers, store.now()));
         } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
             updateHereAtLeast(id, stored -> List.of(stored.deletion()));
         }

@@ -17,6 +17,7 @@ import io.minidote.replica.Watcher;
 import io.minidote.replica.Writing;
 import io.minidote.runtime.ApiFailures;
 import io.minidote.state.View;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -55,6 +56,16 @@ public final class Store {
 
     public boolean hasStopped() {
         return db.node().ended().isDone();
+    }
+
+    /// The time of day as the members agree on it. The machine's clock may be wrong.
+    public Instant now() {
+        return db.node().now();
+    }
+
+    /// Converts a time by the machine's clock. Less than a second is no error of that clock.
+    public Instant fromMachine(Instant time) {
+        return time.plusSeconds(Duration.between(Instant.now(), now()).toMillis() / 1_000);
     }
 
     /// The newest view. It lacks the data while the node does not serve.

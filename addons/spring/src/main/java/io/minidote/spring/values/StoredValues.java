@@ -5,8 +5,9 @@ import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
 import io.minidote.node.Setting;
-import io.minidote.spring.store.Store;
+import io.minidote.spring.store.SessionTimeout;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,8 +44,12 @@ public final class StoredValues {
 
     private final ValueFormat format;
 
-    private StoredValues(ValueFormat format) {
+    /// A signed value is valid only at the place for which it was written.
+    private final Bytes place;
+
+    private StoredValues(ValueFormat format, Bytes place) {
         this.format = format;
+        this.place = place;
     }
 
     public static StoredValues of(ApplicationContext context) {
@@ -58,7 +63,38 @@ public final class StoredValues {
         return new StoredValues(
                 context.containsBean(BEAN)
                         ? new ValueFormat.OfProgram(context.getBean(BEAN, Codec.class))
-                        : signed(context, level));
+                        : signed(context, level),
+                Bytes.EMPTY);
+    }
+
+    public static SigningKeys keys(ApplicationContext context) {
+        var node = context.getBean(Minidote.class).node();
+        return keys(context, () -> node.view().level());
+    }
+
+    private static SigningKeys keys(ApplicationContext context, IntSupplier level) {
+        var idle = SessionTimeout.of(context.getEnvironment());
+        return new SigningKeys(context.getBean(Minidote.class), level, idle);
+    }
+
+    /// Names a place by a bucket, a key, and a part of that key.
+    public static Bytes place(Bytes bucket, Bytes key, Bytes part) {
+        var place =
+                ByteBuffer.allocate(
+                        2 * Integer.BYTES + bucket.length() + key.length() + part.length());
+        place.putInt(bucket.length()).putInt(key.length());
+        return Bytes.owning(
+                place.put(bucket.asBuffer()).put(key.asBuffer()).put(part.asBuffer()).array());
+    }
+
+    /// The values at a [#place].
+    public StoredValues at(Bytes place) {
+        return new StoredValues(format, place);
+    }
+
+    /// @throws NotDone if the node can't store the key for signatures
+    public Sealer sealer() {
+        return format.sealer();
     }
 
     /// All classes come from the context's loader. That of a thread may be another, as with
@@ -74,8 +110,7 @@ public final class StoredValues {
         var standIns = new StandIns(beans, json);
         var limit = db.node().configuration().get(Setting.LIMIT_VALUE);
         return new SignedValues(
-                new Signatures(new Store(db)),
-                level,
+                keys(context, level),
                 standIns,
                 new Serialisation(standIns, classes, limit),
                 json,
@@ -119,7 +154,7 @@ public final class StoredValues {
     /// @throws NotDone if the node can't store the key for signatures
     public Bytes encode(Object value) {
         try {
-            return Bytes.copyOf(format.write(value));
+            return Bytes.copyOf(format.write(value, place));
         } catch (NotDone refused) {
             throw refused;
         } catch (IOException | RuntimeException | LinkageError | StackOverflowError failed) {
@@ -144,18 +179,23 @@ public final class StoredValues {
     ///
     /// @param owner names the value in the log
     public Optional<Object> decode(Bytes bytes, String owner) {
-        return decode(bytes, owner, false);
+        return decode(bytes, Bytes.EMPTY, owner);
+    }
+
+    /// The same for a value that may have a seal.
+    public Optional<Object> decode(Bytes bytes, Bytes seal, String owner) {
+        return decode(bytes, seal, owner, false);
     }
 
     /// The same for a value that can be computed again. It also counts as missing if it is
     /// doubtful.
     public Optional<Object> decodeCached(Bytes bytes, String owner) {
-        return decode(bytes, owner, true);
+        return decode(bytes, Bytes.EMPTY, owner, true);
     }
 
-    private Optional<Object> decode(Bytes bytes, String owner, boolean isDisposable) {
+    private Optional<Object> decode(Bytes bytes, Bytes seal, String owner, boolean isDisposable) {
         try {
-            return Optional.of(format.read(bytes.toArray(), isDisposable));
+            return Optional.of(format.read(bytes.toArray(), place, seal, isDisposable));
         } catch (NotDone notServing) {
             throw notServing;
         } catch (IOException | RuntimeException | LinkageError | StackOverflowError failed) {

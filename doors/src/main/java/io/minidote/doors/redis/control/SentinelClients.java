@@ -5,7 +5,6 @@ import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.sockets.ClientLoops;
-import io.minidote.replica.ReplicaAccess;
 import io.minidote.transaction.Announcement;
 import java.time.Duration;
 import java.util.List;
@@ -74,9 +73,7 @@ public final class SentinelClients {
     /// Closes the connections if the node has just ceased to suit its clients. On the standby loop.
     public void check(ClientLoops loops) {
         // A node that loads refuses its clients anyway, and `rebuild` waits on its connection.
-        var leave =
-                door.replica().hasLoaded()
-                        && door.nodeInfo().shouldClientsLeave();
+        var leave = door.replica().hasLoaded() && door.nodeInfo().shouldClientsLeave();
         if (leave && !haveLeft) {
             door.nodeInfo().substitute().ifPresent(this::announce);
             var isAnyHost = hosts.size() >= MOST_HOSTS || door.nodeInfo().hasReferredClients();

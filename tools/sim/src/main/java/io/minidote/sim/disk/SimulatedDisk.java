@@ -1,6 +1,5 @@
 package io.minidote.sim.disk;
 
-import java.util.Objects;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
 import io.minidote.storage.DiskFull;
@@ -11,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
