@@ -32,7 +32,8 @@ class UnconfirmedClockTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final Bytes FIELD = Bytes.of("n");
 
-    private enum Kind {
+    @SuppressWarnings("ImmutableEnumChecker") // keys and these functions are immutable
+    enum Kind {
         HASH(AT.map(), n -> field("f" + n, new StringValue.Operation.Assign(Bytes.of("v")))),
         SET(AT.object(AddWinsSet.TYPE), UnconfirmedClockTest::add),
         COUNTER(AT.string(), n -> new Change<>(AT.string(), increment(n))),
