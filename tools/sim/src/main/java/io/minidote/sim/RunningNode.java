@@ -176,7 +176,7 @@ final class RunningNode {
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
         run.tell(new Event.MemoryLimited(self, settings.memory()));
         if (settings.eviction().isOn()) {
-            run.tell(new Event.MayEvict(self, settings.eviction()::covers));
+            run.tell(new Event.MayEvict(settings.eviction()::covers));
         }
         if (run.has(Feature.CHANGE_FEED)) {
             follower = Optional.of(new FeedFollower(run, self));

@@ -140,7 +140,7 @@ public sealed interface Event {
     record MemoryLimited(ReplicaId at, MemoryLimit limit) implements Event {}
 
     /// A replica starts as a cache for these buckets.
-    record MayEvict(ReplicaId at, Predicate<Bytes> buckets) implements Event {}
+    record MayEvict(Predicate<Bytes> buckets) implements Event {}
 
     /// A message leaves for another site, in a run without faults.
     record Crossed(String fromSite, String toSite, Envelope envelope) implements Event {}

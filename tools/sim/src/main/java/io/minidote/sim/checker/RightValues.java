@@ -44,7 +44,7 @@ final class RightValues extends Checker {
             case Event.Ended(var outcomes, _) -> compare(outcomes);
             case Event.Started(var at, _, var recovered, _) -> model.started(at, recovered);
             case Event.PutAside(_, var of, var from, var to) -> model.listed(of, from, to);
-            case Event.MayEvict(var at, var buckets) -> model.removals().mayEvict(at, buckets);
+            case Event.MayEvict(var buckets) -> model.removals().mayEvict(buckets);
             case Event.ClockChanged() -> model.removals().clockJumped();
             case Event.OnlyWrongClock(var node) -> model.removals().onlyWrongClock(node);
             case Event.ClockHoursWrong _ -> model.removals().onlyWrongClock("");

@@ -44,7 +44,7 @@ final class Commit {
     /// Its updates, in their order.
     final List<Change> changes = new ArrayList<>();
 
-    /// The indexes of those that only remove expired content.
+    /// The indexes of those that only remove expired or evicted content.
     final BitSet expiries = new BitSet();
 
     /// The places at which it does so although the life lasts much longer by the right time.

@@ -41,7 +41,7 @@ public final class Removals {
     private final Commits commits;
     private final List<Collected> collected = new ArrayList<>();
     private final Map<Place, List<Commit>> extensions = new HashMap<>(); // never iterated
-    private final Map<ReplicaId, Predicate<Bytes>> evictable = new HashMap<>(); // never iterated
+    private Predicate<Bytes> isEvictable = _ -> false;
 
     /// The commits that admit each replica, and those that forget it.
     private final Map<ReplicaId, BitSet> admitted = new TreeMap<>();
@@ -77,9 +77,9 @@ public final class Removals {
                 || effect.effect() instanceof BoundedCounter.Effect.Move;
     }
 
-    /// A replica is a cache for these buckets.
-    public void mayEvict(ReplicaId at, Predicate<Bytes> buckets) {
-        evictable.merge(at, buckets, Predicate::or);
+    /// A replica is a cache for these buckets. The others remove what is left of its evicted keys.
+    public void mayEvict(Predicate<Bytes> buckets) {
+        isEvictable = isEvictable.or(buckets);
     }
 
     public void told(ReplicaId at, HybridTime time) {
@@ -141,9 +141,8 @@ public final class Removals {
 
     /// Judges the removal of an object by a replica, before it enters the model.
     void judge(Commit commit, Place place, DataType<?, ?, ?> type) {
-        if (evictable
-                .getOrDefault(commit.first.replica(), _ -> false)
-                .test(place.location.bucket())) {
+        commit.expiries.set(commit.changes.size());
+        if (isEvictable.test(place.location.bucket())) {
             return;
         }
         var before = new Reader(commit.before(), Reader.BEFORE_ALL);
@@ -167,7 +166,7 @@ public final class Removals {
                     Lives.text(end),
                     before.describe(ending, Expiry.TYPE));
         }
-        commit.expiries.set(commit.changes.size());
+
         expires(commit, ending, end);
         var removal = new Collected(commit, ending, end);
         if (!isLife && (collected.isEmpty() || !collected.getLast().equals(removal))) {
