@@ -252,12 +252,12 @@ public final class Simulation {
     private void live() {
         injectFaults();
         var isQuiet = heal();
-        run.tell(new Event.Healed(outcomes(), true));
+        run.tell(new Event.Healed(outcomes()));
         isQuiet = isQuiet && probe();
         tightMemory.stop();
         isQuiet = isQuiet && visit() && scaleDown();
         var outcomes = outcomes();
-        run.tell(new Event.Ended(outcomes, true));
+        run.tell(new Event.Ended(outcomes));
         if (outcomes.stream().anyMatch(outcome -> FoldedTotals.areIn(outcome.view()))) {
             run.tally.add(Count.TOTALS_FOLDED);
         }

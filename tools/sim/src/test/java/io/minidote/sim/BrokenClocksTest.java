@@ -32,8 +32,8 @@ class BrokenClocksTest {
     @Test
     void momentsFollowTheTimestamps() {
         checker(NO_TRACE)
-                .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
-                .within(40)
+                .in(with(Feature.WRONG_CLOCKS))
+                .from(6)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -49,8 +49,8 @@ class BrokenClocksTest {
     @Test
     void theTimeNeverGoesBack() {
         checker(NO_TRACE)
-                .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
-                .within(40)
+                .in(with(Feature.WRONG_CLOCKS))
+                .from(6)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -61,7 +61,7 @@ class BrokenFailoverTest {
     @Test
     void aNodeServesWithoutCatchingUp() {
         isNoticed(
-                1,
+                7,
                 input ->
                         input instanceof Input.CatchUp(var settings)
                                 ? new Input.CatchUp(
@@ -94,7 +94,7 @@ class BrokenFailoverTest {
     void aMergeInPlaceCutsItsDrainShort() {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withMergesInPlace)
-                .from(82)
+                .from(83)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

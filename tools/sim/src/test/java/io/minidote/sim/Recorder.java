@@ -98,7 +98,7 @@ final class Recorder extends Checker {
                 }
             }
             case Event.Lost _, Event.SetAside _ -> over = true;
-            case Event.Ended(var outcomes, _) -> {
+            case Event.Ended(var outcomes) -> {
                 if (!over) {
                     outcomes.forEach(this::end);
                 }

@@ -28,7 +28,7 @@ final class CountsMatchKeys extends Checker {
                     count(at, view);
                 }
             }
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> count(outcome.at(), outcome.view()));
             default -> {}
         }

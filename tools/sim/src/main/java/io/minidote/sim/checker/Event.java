@@ -342,19 +342,14 @@ public sealed interface Event {
             implements Event {}
 
     /// The faults have stopped, and the cluster is quiet. No member has been asked to leave since.
-    ///
-    /// @param everyLink as in [Ended]
-    record Healed(List<Outcome> outcomes, boolean everyLink) implements Event {
+    record Healed(List<Outcome> outcomes) implements Event {
         public Healed {
             outcomes = List.copyOf(outcomes);
         }
     }
 
     /// The run is over: faults have stopped long ago.
-    ///
-    /// @param everyLink whether all links work, rather than just enough for all nodes to receive
-    ///   everything through others
-    record Ended(List<Outcome> outcomes, boolean everyLink) implements Event {
+    record Ended(List<Outcome> outcomes) implements Event {
         public Ended {
             outcomes = List.copyOf(outcomes);
         }

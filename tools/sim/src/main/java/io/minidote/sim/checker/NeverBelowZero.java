@@ -18,7 +18,7 @@ final class NeverBelowZero extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Published(var at, var view) -> look(at, view);
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> look(outcome.at(), outcome.view()));
             default -> {}
         }

@@ -47,7 +47,7 @@ final class NoItemIsLost extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Published(var at, var view) -> look(at, view);
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> look(outcome.at(), outcome.view()));
             case Event.Persisted(var at, var frame) when frame.first().replica().equals(at) ->
                     issued.computeIfAbsent(at, _ -> new ArrayList<>()).add(frame);

@@ -50,7 +50,7 @@ final class NothingUnread extends Checker {
                     hasReadAll(at, reader, read, view);
                 }
             }
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> groupMissesNothing(outcome.at(), outcome.view()));
             default -> {}
         }

@@ -20,7 +20,7 @@ final class OnlyTheGroupEndsLives extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.ElementsKept elements -> kept.add(elements);
-            case Event.Ended(var outcomes, _) -> outcomes.forEach(each -> look(each.view()));
+            case Event.Ended(var outcomes) -> outcomes.forEach(each -> look(each.view()));
             default -> {}
         }
     }

@@ -173,24 +173,22 @@ final class P10Identity extends Checker {
                             has(view, gone),
                             gone,
                             kept));
-            if (ended.everyLink()) {
-                forgotten.forEach((gone, listed) ->
-                        check(
-                                kept(gone, view) >= issued.getOrDefault(gone, 0L),
-                                "%s was forgotten with %d updates; %s has %d of them, %d were done again, and %d were listed",
-                                gone,
-                                issued.getOrDefault(gone, 0L),
-                                outcome.at(),
-                                has(view, gone),
-                                reissued(view, gone),
-                                listed));
-                check(
-                        view.membership().members().equals(there),
-                        "long after the faults stopped %s takes %s for members, but there are %s",
-                        outcome.at(),
-                        view.membership().members(),
-                        there);
-            }
+            forgotten.forEach((gone, listed) ->
+                    check(
+                            kept(gone, view) >= issued.getOrDefault(gone, 0L),
+                            "%s was forgotten with %d updates; %s has %d of them, %d were done again, and %d were listed",
+                            gone,
+                            issued.getOrDefault(gone, 0L),
+                            outcome.at(),
+                            has(view, gone),
+                            reissued(view, gone),
+                            listed));
+            check(
+                    view.membership().members().equals(there),
+                    "long after the faults stopped %s takes %s for members, but there are %s",
+                    outcome.at(),
+                    view.membership().members(),
+                    there);
         }
     }
 

@@ -59,7 +59,7 @@ final class P14Linearizable extends Checker {
                 check(excused(isExcused), "%s has a majority, and decides nothing", group);
                 check(silent.isEmpty(), "%s decides nothing, and %s give no advice", group, silent);
             }
-            case Event.Ended(var outcomes, _) -> {
+            case Event.Ended(var outcomes) -> {
                 outcomes.forEach(outcome -> keepsDecisions(outcome.view()));
                 for (var era : eras) {
                     hasOrder(era, List.of(Decision.Kind.ACQUIRE, Decision.Kind.RELEASE));

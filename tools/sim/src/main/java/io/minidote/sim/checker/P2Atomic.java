@@ -52,7 +52,7 @@ final class P2Atomic extends Checker {
             }
             case Event.Published(var at, var view) -> lookAtNew(at, view);
             case Event.Started(var at, _, _, _) -> unseen.remove(at);
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> lookAtAll(outcome.at(), outcome.view(), marks));
             default -> {}
         }

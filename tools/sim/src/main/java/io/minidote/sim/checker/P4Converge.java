@@ -39,9 +39,9 @@ final class P4Converge extends Checker {
         switch (event) {
             case Event.Answered(var at, _, Response.Inspected _, var published) ->
                     compare(at, published);
-            case Event.Healed(var outcomes, _) ->
+            case Event.Healed(var outcomes) ->
                     outcomes.forEach(outcome -> compare(outcome.at(), outcome.view()));
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> compare(outcome.at(), outcome.view()));
             default -> {}
         }

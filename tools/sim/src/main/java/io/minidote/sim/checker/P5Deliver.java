@@ -18,7 +18,7 @@ final class P5Deliver extends Checker {
                     after,
                     obstacle.orElse(""));
         }
-        if (event instanceof Event.Ended(var outcomes, _)) {
+        if (event instanceof Event.Ended(var outcomes)) {
             var first = outcomes.getFirst();
             for (var other : outcomes) {
                 check(

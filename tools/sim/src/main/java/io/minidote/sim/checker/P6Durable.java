@@ -68,8 +68,8 @@ final class P6Durable extends Checker {
             }
             case Event.SetAside(_, var elsewhere) -> excuse(elsewhere);
             case Event.PutAside(_, var of, var from, var to) -> excused(writes.list(of, from, to));
-            case Event.Healed(var outcomes, _) -> compare(outcomes);
-            case Event.Ended(var outcomes, _) -> compare(outcomes);
+            case Event.Healed(var outcomes) -> compare(outcomes);
+            case Event.Ended(var outcomes) -> compare(outcomes);
             default -> {}
         }
     }

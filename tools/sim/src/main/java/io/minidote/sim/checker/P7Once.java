@@ -66,7 +66,7 @@ final class P7Once extends Checker {
                             var published) ->
                     request.id().ifPresent(id -> answered(at, id, result, published));
             case Event.Published(var at, var view) -> count(at, view);
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> count(outcome.at(), outcome.view()));
             default -> {}
         }

@@ -97,7 +97,7 @@ final class RightTime extends Checker {
                             tagged.time(),
                             now,
                             wrong.orElseThrow());
-            case Event.Ended(var outcomes, _) -> {
+            case Event.Ended(var outcomes) -> {
                 var there = outcomes.stream().map(Event.Outcome::at).toList();
                 views.keySet().retainAll(there);
             }

@@ -40,8 +40,8 @@ final class RightValues extends Checker {
             case Event.Published(var at, var view) -> count(model.compareChanged(at, view));
             case Event.Answered(var at, _, Response.Inspected _, var view) ->
                     count(model.compareAll(at, view));
-            case Event.Healed(var outcomes, _) -> compare(outcomes);
-            case Event.Ended(var outcomes, _) -> compare(outcomes);
+            case Event.Healed(var outcomes) -> compare(outcomes);
+            case Event.Ended(var outcomes) -> compare(outcomes);
             case Event.Started(var at, _, var recovered, _) -> model.started(at, recovered);
             case Event.PutAside(_, var of, var from, var to) -> model.listed(of, from, to);
             case Event.MayEvict(var buckets) -> model.removals().mayEvict(buckets);

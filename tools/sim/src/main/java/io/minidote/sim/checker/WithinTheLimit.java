@@ -74,7 +74,7 @@ public final class WithinTheLimit extends Checker {
                     allowed.add(new Allowed(window, client.cost, new Dot(at, clock.get(at))));
                 }
             }
-            case Event.Ended(var outcomes, _) ->
+            case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> count(outcome.view().clock()));
             default -> {}
         }
