@@ -2,17 +2,27 @@ package io.minidote.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Frame;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.storage.LogOptions;
+import io.minidote.storage.OperationLog;
+import io.minidote.storage.Progress;
 import io.minidote.storage.SyncMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +66,40 @@ class OwnedDataTest {
         var second = startAndKill(SyncMode.EVERYSEC);
         assertThat(second).isNotEqualTo(first);
         assertThat(startAndKill(SyncMode.EVERYSEC)).isEqualTo(second);
+    }
+
+    /// Linux forgets a failed write-back when it drops the file from its cache, so no later sync
+    /// reports it. The segment then has the content of the disk again.
+    @ParameterizedTest
+    @CsvSource({"EVERYSEC, true", "OS, true", "EVERYSEC, false"})
+    void aWriteBackThatFailsAfterAKillMakesOneNewReplica(SyncMode sync, boolean fails)
+            throws IOException {
+        ReplicaId first;
+        Path segment;
+        byte[] afterKill;
+        try (var storage = OwnedData.open(configuration(sync))) {
+            first = storage.replica();
+            var log =
+                    OperationLog.open(
+                            storage.log(),
+                            new LogOptions(8_192, sync, 1, InstantSource.system()),
+                            0,
+                            VectorClock.EMPTY,
+                            _ -> {},
+                            Progress.SILENT);
+            segment = Path.of(storage.log().path(storage.log().list().getFirst()));
+            log.append(List.of(new Frame(new Dot(first, 1), 1, Bytes.of("synced"))));
+            log.sync();
+            var onDisk = Files.readAllBytes(segment);
+            log.append(List.of(new Frame(new Dot(first, 2), 1, Bytes.of("acknowledged"))));
+            afterKill = fails ? onDisk : Files.readAllBytes(segment);
+            log.close();
+        }
+        Files.write(segment, afterKill);
+
+        var second = startAndKill(sync);
+        assertThat(second.equals(first)).as("the same replica").isNotEqualTo(fails);
+        assertThat(startAndKill(sync)).isEqualTo(second);
     }
 
     @Test

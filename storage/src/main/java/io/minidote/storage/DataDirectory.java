@@ -261,9 +261,7 @@ public final class DataDirectory implements NodeStorage {
     }
 
     private void afterNewIdentity() throws IOException {
-        if (unsynced.exists()) {
-            unsynced.write(cache());
-        }
+        unsynced.renew(cache());
     }
 
     @Override

@@ -56,6 +56,20 @@ public interface Disk {
     /// Makes the present names of the files survive a crash.
     void sync() throws IOException;
 
+    /// Keeps a number in the metadata of a file, until its next write. The system may lose a file's
+    /// content unnoticed while no process has it open. It loses no metadata while it stays mounted.
+    default void stamp(String name, long number) throws IOException {
+        throw new IOException(path(name) + " can keep no number in its metadata");
+    }
+
+    /// The number of [#stamp]; after a later write, one that is larger than any count.
+    default long stampOf(String name) throws IOException {
+        return Long.MAX_VALUE;
+    }
+
+    /// The log in this folder has this number of frames, which count as persisted without a sync.
+    default void noteUnsynced(long frames) throws IOException {}
+
     /// Free bytes for new files, as the system reports them; a quota may allow less.
     default long free() throws IOException {
         return Long.MAX_VALUE;

@@ -1,5 +1,7 @@
 package io.minidote.storage;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -189,6 +192,17 @@ public final class FileDisk implements Disk {
         try (var directory = FileChannel.open(folder, StandardOpenOption.READ)) {
             directory.force(true);
         }
+    }
+
+    /// The number is the time of the last change, in nanoseconds.
+    @Override
+    public void stamp(String name, long number) throws IOException {
+        Files.setLastModifiedTime(folder.resolve(name), FileTime.from(number, NANOSECONDS));
+    }
+
+    @Override
+    public long stampOf(String name) throws IOException {
+        return Files.getLastModifiedTime(folder.resolve(name)).to(NANOSECONDS);
     }
 
     @Override

@@ -43,6 +43,21 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void stamp(String name, long number) throws IOException {
+        disk.stamp(name, number);
+    }
+
+    @Override
+    public long stampOf(String name) throws IOException {
+        return disk.stampOf(name);
+    }
+
+    @Override
+    public void noteUnsynced(long frames) throws IOException {
+        disk.noteUnsynced(frames);
+    }
+
+    @Override
     public long free() throws IOException {
         return disk.free();
     }

@@ -266,6 +266,9 @@ public final class OperationLog implements Closeable {
                 while (next < frames.size()) {
                     next = appendGroup(frames, next);
                 }
+                if (options.sync().persistedOnceWritten()) {
+                    disk.noteUnsynced(appended);
+                }
             } catch (IOException failed) {
                 throw failing(failed);
             }

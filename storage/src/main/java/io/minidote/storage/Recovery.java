@@ -74,6 +74,20 @@ final class Recovery {
         return from;
     }
 
+    /// The number of frames that the log has up to the end of the whole groups in a segment.
+    static long framesUpTo(Segment segment) throws IOException {
+        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
+        var frames = segment.header.firstIndex();
+        var at = segment.header.length();
+        while (reader.at(at, segment.header.size()) instanceof FrameGroupReader.Found.Whole whole
+                && whole.group().kind() == FrameGroup.Kind.FRAMES
+                && whole.group().index() == frames) {
+            frames += whole.group().frames();
+            at = whole.group().end();
+        }
+        return frames;
+    }
+
     // ---- what was found ------------------------------------------------------------------------
 
     /// The segments, the last one open at its end; none if there is no log.

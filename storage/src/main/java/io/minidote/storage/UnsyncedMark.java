@@ -10,10 +10,12 @@ import java.util.Optional;
 ///
 /// With a weak `log.sync`, frames count as persisted once the operating system has them. They
 /// survive the end of the process, but not that of the system's cache. So the file names that
-/// cache. If a start finds the same one and no sync has failed, the log is complete.
+/// cache. The cache can also lose them alone: after a kill, a failed write-back may be reported to
+/// no process. So the [stamp][Disk#stamp] of the file counts the acknowledged frames. If a start
+/// finds the same cache and that many frames, and no sync has failed, the log is complete.
 ///
-/// The file exists from before the first append until a clean stop. Its content needs no sync: each
-/// event that could take it also changes the name of the cache.
+/// The file exists from before the first append until a clean stop. Neither its content nor its
+/// stamp needs a sync: each event that could take them also changes the name of the cache.
 public final class UnsyncedMark {
 
     private static final String FILE = "unsynced";
@@ -22,6 +24,9 @@ public final class UnsyncedMark {
     private final Disk folder;
     private final Disk log;
 
+    /// Whether the file names the present cache, so that its stamp has to follow the log.
+    private volatile boolean isCounting;
+
     /// @param folder the place of the file
     /// @param log the folder of the log
     public UnsyncedMark(Disk folder, Disk log) {
@@ -29,11 +34,11 @@ public final class UnsyncedMark {
         this.log = log;
     }
 
-    public boolean exists() throws IOException {
+    private boolean exists() throws IOException {
         return folder.list().contains(FILE);
     }
 
-    /// Creates or renews the file.
+    /// Creates the file, or continues it. Only a new replica may find another cache.
     ///
     /// @param cache lines that name the system's cache; empty if it has no name
     public void write(Optional<String> cache) throws IOException {
@@ -41,11 +46,45 @@ public final class UnsyncedMark {
             folder.create(FILE, 0).close();
             folder.sync();
         }
+        // The count of the last run holds until the log has been opened, and so synced.
+        isCounting = names(cache);
+        if (!isCounting) {
+            renew(cache);
+        }
+    }
+
+    /// Begins the file again for a new replica, if it exists. No frame of the log is unsynced.
+    public void renew(Optional<String> cache) throws IOException {
+        if (!exists()) {
+            return;
+        }
+        isCounting = false;
         try {
             overwrite(cache.orElse("unknown\n"));
+            isCounting = cache.isPresent() && keepsStamps();
+            if (cache.isPresent() && !isCounting) {
+                overwrite("unknown\n");
+            }
         } catch (DiskFull _) {
             // The start after a kill makes a new replica then.
         }
+    }
+
+    /// Some file systems round the times of files.
+    private boolean keepsStamps() {
+        try {
+            folder.stamp(FILE, 1);
+            var isExact = folder.stampOf(FILE) == 1;
+            folder.stamp(FILE, 0);
+            return isExact;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private boolean names(Optional<String> cache) throws IOException {
+        var written = new String(folder.read(FILE).array(), StandardCharsets.UTF_8);
+        return cache.filter(written::startsWith).isPresent();
     }
 
     private void overwrite(String text) throws IOException {
@@ -58,23 +97,23 @@ public final class UnsyncedMark {
     ///
     /// @param cache as for [#write]
     public boolean mayHaveLost(Optional<String> cache) throws IOException {
-        if (!exists()) {
-            return false;
-        }
-        var written = new String(folder.read(FILE).array(), StandardCharsets.UTF_8);
-        return cache.filter(written::startsWith).isEmpty() || !syncsLog();
+        return exists() && !(names(cache) && syncsLog(folder.stampOf(FILE)));
     }
 
-    /// The sync also reports writes that failed after the process had ended.
-    private boolean syncsLog() throws IOException {
+    /// Whether the log has some number of frames, and a sync of it succeeds. That sync may report
+    /// writes that failed after the process had ended.
+    private boolean syncsLog(long frames) throws IOException {
         var segments = log.list().stream().filter(SegmentHeader::isFileName).toList();
         if (segments.isEmpty()) {
-            return true;
+            return frames == 0;
         }
         // Each segment is synced before the next one begins.
-        try (var last = watchedLog().open(segments.getLast())) {
-            last.sync();
-            return true;
+        try {
+            var last = Segment.open(watchedLog(), segments.getLast());
+            try (var file = last.file) {
+                file.sync();
+                return Recovery.framesUpTo(last) >= frames;
+            }
         } catch (IOException _) {
             return false;
         }
@@ -82,6 +121,7 @@ public final class UnsyncedMark {
 
     /// Notes that all frames are on disk.
     public void delete() throws IOException {
+        isCounting = false;
         if (exists()) {
             folder.delete(FILE);
             folder.sync();
@@ -93,11 +133,26 @@ public final class UnsyncedMark {
         return new WatchedLog();
     }
 
+    private synchronized void count(long frames) throws IOException {
+        try {
+            if (isCounting) {
+                folder.stamp(FILE, frames);
+            }
+        } catch (IOException _) {
+            spoil(); // the node goes on, and a start after a kill makes a new replica
+        }
+    }
+
+    private synchronized void spoil() throws IOException {
+        isCounting = false;
+        if (exists()) {
+            overwrite(FAILED);
+        }
+    }
+
     private IOException noted(IOException failure) {
         try {
-            if (exists()) {
-                overwrite(FAILED);
-            }
+            spoil();
         } catch (IOException another) {
             failure.addSuppressed(another);
         }
@@ -144,6 +199,11 @@ public final class UnsyncedMark {
 
         WatchedLog() {
             super(log);
+        }
+
+        @Override
+        public void noteUnsynced(long frames) throws IOException {
+            count(frames);
         }
 
         @Override

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// One folder in memory, with everything a crash may do to it decided by a seed.
 ///
@@ -89,6 +90,9 @@ public final class SimulatedDisk implements Disk {
         byte[] bytes = new byte[0];
         int size;
         int durableSize;
+
+        /// See [Disk#stamp].
+        long stamp = Long.MAX_VALUE;
 
         /// What each sector that is not synced was on disk, and each version written since.
         final TreeMap<Integer, List<byte[]>> pending = new TreeMap<>();
@@ -166,6 +170,16 @@ public final class SimulatedDisk implements Disk {
         powerFailsAt = Long.MAX_VALUE;
         nextSyncFails = false;
         nextWriteFails = false;
+    }
+
+    /// The system fails to write files back that no process has open, and drops them from its
+    /// cache. No later sync reports that. Names and stamps stay.
+    public void failWriteBack(Predicate<String> files) {
+        names.forEach((name, content) -> {
+            if (files.test(name)) {
+                lose(content);
+            }
+        });
     }
 
     /// Another disk with what is on this one for certain.
@@ -328,6 +342,18 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public void stamp(String name, long number) throws IOException {
+        checkLit();
+        existing(name).stamp = number;
+    }
+
+    @Override
+    public long stampOf(String name) throws IOException {
+        checkLit();
+        return existing(name).stamp;
+    }
+
+    @Override
     public String path(String name) {
         return "disk/" + name;
     }
@@ -444,6 +470,7 @@ public final class SimulatedDisk implements Disk {
             }
             var end = at + from.remaining();
             content.grow(end);
+            content.stamp = Long.MAX_VALUE;
             for (var sector = at / SECTOR; sector <= (end - 1) / SECTOR; sector++) {
                 content.versions(sector); // before it is written over
             }

@@ -9,6 +9,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.random.Chance;
+import io.minidote.storage.Disk;
+import io.minidote.storage.ForwardingDisk;
 import io.minidote.storage.LogOptions;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A node with changing `log.sync` is killed, loses power, and has syncs fail. It may keep its
+/// A node with changing `log.sync` is killed, loses power, and has syncs and write-backs fail. It may keep its
 /// replica only with all acknowledged frames, and must keep it after a kill alone.
 class WeakSyncCrashTest {
 
@@ -33,7 +35,8 @@ class WeakSyncCrashTest {
     enum Variant {
         REAL,
         SAME_BOOT_ID,
-        UNWATCHED_LOG
+        UNWATCHED_LOG,
+        NO_COUNT
     }
 
     @Test
@@ -42,7 +45,7 @@ class WeakSyncCrashTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SAME_BOOT_ID", "UNWATCHED_LOG"})
+    @EnumSource(names = {"SAME_BOOT_ID", "UNWATCHED_LOG", "NO_COUNT"})
     void aBrokenVariantReusesDots(Variant variant) {
         assertThatThrownBy(() -> simulate(variant)).hasMessageContaining("acknowledged frames");
     }
@@ -60,7 +63,7 @@ class WeakSyncCrashTest {
         private final long seed;
         private final Variant variant;
         private final Chance chance;
-        private SimulatedDisk disk;
+        private final SimulatedDisk disk;
         private int boots;
         private ReplicaId replica = new ReplicaId("a", 1);
         private long acknowledged;
@@ -85,8 +88,9 @@ class WeakSyncCrashTest {
                 wasOnlyKilled = false;
             } else {
                 disk.restart();
-                if (hasFailed) {
-                    dropUnwrittenPages();
+                if (hasFailed || chance.percent(20)) {
+                    disk.failWriteBack(name -> name.endsWith(".log"));
+                    wasOnlyKilled = false;
                 }
             }
         }
@@ -96,7 +100,8 @@ class WeakSyncCrashTest {
             if (mark.mayHaveLost(cache)) {
                 assertThat(wasOnlyKilled).as("seed %d: a new replica after a kill", seed).isFalse();
                 replica = new ReplicaId("a", replica.incarnation() + 1);
-                acknowledged = 0;
+ acknowledged = 0;
+ mark.renew(cache);
             }
             if (sync == SyncMode.ALWAYS) {
                 mark.delete();
@@ -109,7 +114,7 @@ class WeakSyncCrashTest {
         private boolean write(UnsyncedMark mark, SyncMode sync) throws IOException {
             var log =
                     OperationLog.open(
-                            variant == Variant.UNWATCHED_LOG ? disk : mark.watchedLog(),
+                            logFolder(mark),
                             new LogOptions(4096, sync, 1, InstantSource.fixed(Instant.EPOCH)),
                             0,
                             VectorClock.EMPTY,
@@ -136,14 +141,16 @@ class WeakSyncCrashTest {
             return false;
         }
 
-        /// The system takes the pages of a failed sync for written, and may drop them.
-        private void dropUnwrittenPages() throws IOException {
-            for (var name : disk.list()) {
-                if (!name.endsWith(".log")) {
-                    disk.open(name).sync();
-                }
-            }
-            disk = disk.copy(chance.seed());
+        private Disk logFolder(UnsyncedMark mark) {
+            return switch (variant) {
+                case REAL, SAME_BOOT_ID -> mark.watchedLog();
+                case UNWATCHED_LOG -> disk;
+                case NO_COUNT ->
+                        new ForwardingDisk(mark.watchedLog()) {
+                            @Override
+                            public void noteUnsynced(long frames) {}
+                        };
+            };
         }
     }
 }
