@@ -98,7 +98,9 @@ public final class Life {
             judged = members;
             ofMembers = Obstacle.NOT_REMAINING.bitIf(!members.remains(self));
         }
-        return ofMembers | Obstacle.LEAVE_ANNOUNCED.bitIf(hasAnnouncedLeave());
+        return ofMembers
+                | Obstacle.LEAVE_ANNOUNCED.bitIf(hasAnnouncedLeave())
+                | Obstacle.ENDED_BY_LEAVE.bitIf(ending != null && members.ended().contains(self));
     }
 
     // --- the stage

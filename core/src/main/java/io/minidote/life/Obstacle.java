@@ -15,6 +15,9 @@ public enum Obstacle {
     /// may get a clock with it: all members would refuse that clock.
     LEAVE_ANNOUNCED,
 
+    /// The replica has ended after it had announced its leave, confirmed or not.
+    ENDED_BY_LEAVE,
+
     /// The replica leaves, and its release takes no tickets for that.
     LEAVING_WITHOUT_TICKET,
 

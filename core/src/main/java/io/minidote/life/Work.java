@@ -3,6 +3,7 @@ package io.minidote.life;
 import static io.minidote.life.Obstacle.CATCHING_UP;
 import static io.minidote.life.Obstacle.COPY;
 import static io.minidote.life.Obstacle.ENDED;
+import static io.minidote.life.Obstacle.ENDED_BY_LEAVE;
 import static io.minidote.life.Obstacle.EXPELLED;
 import static io.minidote.life.Obstacle.LEAVE_ANNOUNCED;
 import static io.minidote.life.Obstacle.LEAVING;
@@ -55,7 +56,7 @@ public enum Work {
 
     /// Applies the transactions and states of peers. After an announced leave, no member would get
     /// them from this replica.
-    ACCEPT_PEERS(LOG_ENDED, COPY, LEAVE_ANNOUNCED, LEAVING_WITHOUT_TICKET),
+    ACCEPT_PEERS(LOG_ENDED, COPY, LEAVE_ANNOUNCED, ENDED_BY_LEAVE, LEAVING_WITHOUT_TICKET),
 
     /// Takes duties that need a replica which stays: its part in a removal, forwarding for a site.
     TAKE_DUTIES(ENDED, LEAVING),
