@@ -159,7 +159,10 @@ public final class SimulatedDisk implements Disk {
         }
         pendingNames.clear();
         names = new TreeMap<>(durableNames);
-        names.values().forEach(this::lose);
+        for (var content : names.values()) {
+            lose(content);
+            content.stamp = 0; // stamps are never synced
+        }
         restart();
     }
 

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A node with changing `log.sync` is killed, loses power, and has syncs and write-backs fail. It may keep its
-/// replica only with all acknowledged frames, and must keep it after a kill alone.
+/// A node with changing `log.sync` is killed, loses power, and has syncs and write-backs fail. It
+/// may keep its replica only with all acknowledged frames, and must keep it after a kill alone.
 class WeakSyncCrashTest {
 
     private static final int SEEDS = 200;
@@ -100,8 +100,8 @@ class WeakSyncCrashTest {
             if (mark.mayHaveLost(cache)) {
                 assertThat(wasOnlyKilled).as("seed %d: a new replica after a kill", seed).isFalse();
                 replica = new ReplicaId("a", replica.incarnation() + 1);
- acknowledged = 0;
- mark.renew(cache);
+                acknowledged = 0;
+                mark.renew(cache);
             }
             if (sync == SyncMode.ALWAYS) {
                 mark.delete();
