@@ -72,8 +72,19 @@ final class RenewedLock implements Closeable {
 
     /// Ends the renewals. The lock ends with its channel.
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        LockSupport.unpark(keeper);
+    public void close() {
+        Thread ending;
+        synchronized (this) {
+            isClosed = true;
+            ending = keeper;
+        }
+        if (ending != null) {
+            LockSupport.unpark(ending);
+            try {
+                ending.join();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt(); // the thread ends by itself
+            }
+        }
     }
 }
