@@ -3,8 +3,6 @@ package io.minidote.spring;
 import io.minidote.api.Minidote;
 import io.minidote.api.Session;
 import io.minidote.node.Setting;
-import io.minidote.spring.values.SigningKeys;
-import io.minidote.spring.values.StoredValues;
 import java.io.IOException;
 import java.util.List;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -12,7 +10,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -67,13 +64,6 @@ public class MinidoteAutoConfiguration {
         MinidotePorts minidotePorts(Minidote minidote) throws IOException {
             return MinidotePorts.open(minidote.node());
         }
-    }
-
-    @Bean
-    @Lazy
-    @ConditionalOnMissingBean
-    public SigningKeys minidoteSigningKeys(ApplicationContext context) {
-        return StoredValues.keys(context);
     }
 
     /// A new session for each place that asks for one: it reads its own writes.

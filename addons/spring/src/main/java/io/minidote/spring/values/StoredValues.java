@@ -67,7 +67,7 @@ public final class StoredValues {
                 Bytes.EMPTY);
     }
 
-    public static SigningKeys keys(ApplicationContext context) {
+    static SigningKeys keys(ApplicationContext context) {
         var node = context.getBean(Minidote.class).node();
         return keys(context, () -> node.view().level());
     }
