@@ -4,6 +4,7 @@ import io.minidote.base.Excerpt;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.redis.statistics.SlowLog;
+import io.minidote.doors.users.Access;
 import io.minidote.http.Route.Right;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,6 +119,7 @@ final class ClientRoutes {
     }
 
     private Reply slowCommands(Call call) {
+        gate.demand(call, "slowlog|get", Access.READS_ALL_KEYS);
         var log = door(call, "slowlog|get").slowLog();
         var body = Json.object().put("slower_than_microseconds", log.slowerThan());
         var commands = body.putArray("commands");

@@ -7,6 +7,7 @@ import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.LoggedInUser;
 import io.minidote.doors.users.LoginBarrier;
 import io.minidote.doors.users.StarterData;
+import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the user of a request and its rights. Users and their rights are those of the Redis door:
@@ -29,6 +31,7 @@ final class Gate {
     static final String READ = "minidote.read";
     static final String UPDATE = "minidote.update";
     static final String WATCH = "minidote.watch";
+    static final String READ_PAST = "minidote.at";
     static final String LIST = "scan";
     static final String INFO = "info";
     static final String ADMINISTER = "minidote.admin";
@@ -190,6 +193,30 @@ final class Gate {
         demand(call, replica.view(), command, List.of());
     }
 
+    /// The same for a command whose reply may name any key, in any shard.
+    void demand(Call call, String command, List<KeyUse> keys) {
+        var denial = denial(call, UserData.of(replica.view()), Access.of(command, keys));
+        if (denial.isPresent()) {
+            throw denial.get();
+        }
+    }
+
+    /// Whether the user of a request passes a test, according to a view. Nothing is logged.
+    boolean allows(Call call, View view, Predicate<User> test) {
+        return users.isEmpty() || user(call, view).filter(test).isPresent();
+    }
+
+    /// The keys whose names the user sees in lists.
+    Predicate<Bytes> readableKeys(Call call, View view) {
+        return users.isEmpty()
+                ? _ -> true
+                : user(call, view).map(User::readableKeys).orElse(_ -> false);
+    }
+
+    private static Optional<User> user(Call call, View view) {
+        return call.user().flatMap(identity -> identity.in(UserData.of(view)));
+    }
+
     /// The reason why the user lacks a right according to `data`, or why this shard does not serve
     /// the keys.
     Optional<Problem> refusal(Call call, UserData data, Access access) {
@@ -211,6 +238,9 @@ final class Gate {
         var user = call.user().flatMap(identity -> identity.in(data));
         if (user.isEmpty()) {
             return Optional.of(new Problem(ProblemType.UNKNOWN_USER, "the user was deleted"));
+        }
+        if (!user.get().isOn()) {
+            return Optional.of(new Problem(ProblemType.UNKNOWN_USER, "the user is disabled"));
         }
         return user.get()
                 .denies(access)

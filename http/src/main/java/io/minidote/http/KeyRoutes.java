@@ -10,6 +10,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.doors.redis.protocol.Glob;
+import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.Users;
 import io.minidote.http.Route.Right;
@@ -111,7 +112,7 @@ final class KeyRoutes {
         Gate.demandOpen(call.variable(BUCKET));
         var view = replica.view(call, Gate.LIST, List.of());
         var count = call.number("count", USUAL, 1, MOST);
-        var wanted = filter(call);
+        var wanted = filter(call).and(replica.gate().readableKeys(call, view));
         var body = Json.object();
         var keys = body.putArray("keys");
         var name = call.variable(BUCKET);
@@ -213,19 +214,21 @@ final class KeyRoutes {
                 .beside(view.read(new Key<>(bucket, key, StringValue.TYPE)))
                 .due()
                 .ifPresent(due -> body.put("expires_at", Instant.ofEpochMilli(due).toString()));
+        var past = Access.of(Gate.READ_PAST, List.of());
+        var showsHidden = replica.gate().allows(call, view, user -> user.denies(past).isEmpty());
         var objects = body.putArray("objects");
         for (var type : view.types(bucket, key)) {
-            objects.add(object(view, new Key<>(bucket, key, type), most));
+            objects.add(object(view, new Key<>(bucket, key, type), most, showsHidden));
         }
         return Reply.json(body).at(view);
     }
 
     private static <S extends Crdt<S, O, E>, O, E> ObjectNode object(
-            View view, Key<S, O, E> key, int most) {
+            View view, Key<S, O, E> key, int most, boolean showsHidden) {
         var state = view.read(key);
         var object = ObjectName.json(key, state, most);
         var hidden = state.beaten();
-        if (!hidden.isEmpty()) {
+        if (showsHidden && !hidden.isEmpty()) {
             var list = object.putArray("hidden");
             hidden.stream().limit(most).forEach(each -> describe(each, list.addObject()));
         }

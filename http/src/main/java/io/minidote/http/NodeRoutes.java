@@ -1,6 +1,8 @@
 package io.minidote.http;
 
 import io.minidote.base.Excerpt;
+import io.minidote.doors.users.AdminAccess;
+import io.minidote.doors.users.User;
 import io.minidote.http.Route.Right;
 import io.minidote.node.Administration;
 import io.minidote.node.Node;
@@ -132,14 +134,20 @@ final class NodeRoutes {
                     Excerpt.of(call.json().toString()));
         }
         var body = Json.object();
-        body.put("said", tell(words.valueStream().map(word -> word.stringValue()).toList()));
+        body.put("said", run(call, Gate.ADMINISTER, words.valueStream().map(word -> word.stringValue()).toList()));
         return Reply.json(body);
     }
 
     /// @param command the command to which the user must have the right
     private Reply tell(Call call, String command, List<String> words) {
-        gate.demand(call, command);
-        return new Reply(200, Reply.JSON, tell(words).getBytes(StandardCharsets.UTF_8));
+        var text = run(call, command, words);
+        return new Reply(200, Reply.JSON, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String run(Call call, String command, List<String> words) {
+        gate.demand(call, command, AdminAccess.keys(words.isEmpty() ? "" : words.getFirst()));
+        var showsKeys = gate.allows(call, backend.replica().view(), User::mayReadAllKeys);
+        return tell(showsKeys ? words : AdminAccess.withoutKeys(words));
     }
 
     private String tell(List<String> words) {

@@ -95,6 +95,7 @@ final class ReplicaRequests {
         if (moment.isEmpty()) {
             return newest;
         }
+        gate.demand(call, newest, Gate.READ_PAST, List.of());
         var then = then(moment);
         var keys = Scope.of(objects.stream().map(Key::key).toList());
         return covered(ask(answer -> replica.earlier(then, keys, deadline(call), answer)));

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,10 @@ class ConsoleLoginTest {
 
     private void logIn(String view, String user, String password) {
         browser.open(URI.create(consoles.getFirst() + "/#/" + view));
+        submit(user, password);
+    }
+
+    private void submit(String user, String password) {
         browser.fill("[name=user]", user);
         browser.fill("[name=password]", password);
         browser.click(".login button");
@@ -82,6 +87,38 @@ class ConsoleLoginTest {
         browser.awaitTexts("#nodes .pill", "n1", "n2");
         browser.awaitTexts("#nodes :is(.bad, .warn, .off)");
         logOut();
+        assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
+                .isEqualTo("{\"authorization\":\"Basic\"}");
+    }
+
+    @Test
+    void aLogoutLeavesNoConsoleOfItsTabLoggedIn() {
+        logIn("", "", ProtectedNode.PASSWORD);
+        browser.awaitElement("#log-out");
+        browser.evaluate("window.isOld = true; location.reload()");
+        browser.await("String(!window.isOld && !!document.querySelector('#log-out'))", "true");
+        browser.open(URI.create(consoles.get(1) + "/#/"));
+        submit("", ProtectedNode.PASSWORD);
+        logOut();
+
+        browser.evaluate("history.back()");
+
+        browser.await(
+                "document.querySelector('.login') ? location.origin : ''",
+                consoles.getFirst().toLowerCase(Locale.ROOT));
+        assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
+                .isEqualTo("{\"authorization\":\"Basic\"}");
+    }
+
+    @Test
+    void aDisabledUserIsLoggedOut() throws IOException {
+        first.client("ACL SETUSER eve on nopass ~* +@all").close();
+        logIn("", "eve", "");
+        browser.awaitElement("#log-out");
+
+        first.client("ACL SETUSER eve off").close();
+
+        browser.awaitElement(".login");
         assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
                 .isEqualTo("{\"authorization\":\"Basic\"}");
     }

@@ -93,7 +93,8 @@ class OperatorRoutesTest {
             throws IOException {
         server.client(
                         "SET k v",
-                        "ACL SETUSER only reset on nopass %W~k +" + command,
+                        "ACL SETUSER only reset on nopass %s +%s"
+                                .formatted(command.equals("slowlog|get") ? "%R~*" : "%W~k", command),
                         "ACL SETUSER without reset on nopass ~* +@all -" + command,
                         "ACL SETUSER reader on nopass %R~* +@all -@admin")
                 .close();

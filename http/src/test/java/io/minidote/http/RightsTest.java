@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
 import io.minidote.doors.users.Users;
 import io.minidote.doors.users.WrongRule;
 import io.minidote.replica.Intent;
@@ -81,6 +82,10 @@ class RightsTest {
 
     private static int status(String user, String method, String path, String body)
             throws IOException, InterruptedException {
+        return client.send(request(user, method, path, body), BodyHandlers.ofString()).statusCode();
+    }
+
+    private static HttpRequest request(String user, String method, String path, String body) {
         var request =
                 HttpRequest.newBuilder(
                                 URI.create("http://127.0.0.1:" + http.address().getPort() + path))
@@ -94,7 +99,7 @@ class RightsTest {
                     Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
             request.header("Authorization", "Basic " + credentials);
         }
-        return client.send(request.build(), BodyHandlers.ofString()).statusCode();
+        return request.build();
     }
 
     private static int get(String user, String path) throws Exception {
@@ -125,6 +130,64 @@ class RightsTest {
         assertThat(get("ann:pw", "/v1/changes/0")).isEqualTo(403);
         assertThat(get("ann:pw", "/v1/keys/0/private")).isEqualTo(403);
         assertThat(status("ann:pw", "POST", "/v1/admin", "{\"words\": [\"save\"]}")).isEqualTo(403);
+    }
+
+    private static void increment(String bucket, String key) throws Exception {
+        var path = "/v1/objects/%s/counter_pn/%s".formatted(bucket, key);
+        assertThat(status("default:secret", "POST", path, "{\"increment\": 1}")).isEqualTo(200);
+    }
+
+    @Test
+    void thePastNeedsARightOfItsOwn() throws Exception {
+        makeUser("reader", "on", "nopass", "~*", "+@read");
+        increment("0", "token");
+        var clock = ClockText.print(server.inner().view().clock());
+        var read =
+                "{\"at\": \"%s\", \"objects\": [{\"type\": \"string\", \"key\": \"token\"}]}"
+                        .formatted(clock);
+
+        assertThat(get("reader:", "/v1/objects/0/counter_pn/token")).isEqualTo(200);
+        assertThat(get("reader:", "/v1/objects/0/counter_pn/token?at=" + clock)).isEqualTo(403);
+        assertThat(get("reader:", "/v1/documents/0/token?at=" + clock)).isEqualTo(403);
+        assertThat(status("reader:", "POST", "/v1/read", read)).isEqualTo(403);
+
+        makeUser("reader", "+minidote.at");
+        assertThat(get("reader:", "/v1/objects/0/counter_pn/token?at=" + clock)).isEqualTo(200);
+    }
+
+    @Test
+    void listsHaveOnlyKeysThatTheUserMayRead() throws Exception {
+        makeUser("shop", "on", "nopass", "~shop:*", "+@all");
+        increment("5", "shop:1");
+        increment("5", "session:1");
+        var clock = ClockText.print(server.inner().view().clock());
+        var scan = "{\"commands\": [[\"SELECT\", \"5\"], [\"MINIDOTE.AT\", \"%s\", \"KEYS\", \"*\"]]}";
+
+        for (var request :
+                List.of(
+                        request("shop:", "GET", "/v1/keys/5", ""),
+                        request("shop:", "GET", "/v1/keys/5?delimiter=:", ""),
+                        request("shop:", "POST", "/v1/commands", scan.formatted(clock)))) {
+            assertThat(client.send(request, BodyHandlers.ofString()).body())
+                    .contains("shop:1")
+                    .doesNotContain("session");
+        }
+        assertThat(get("shop:", "/v1/lost")).isEqualTo(403);
+        assertThat(get("shop:", "/v1/slow-commands")).isEqualTo(403);
+        assertThat(status("shop:", "POST", "/v1/admin", "{\"words\": [\"lost\"]}")).isEqualTo(403);
+        assertThat(get("shop:", "/v1/status")).isEqualTo(200);
+    }
+
+    @Test
+    void theFeedOfADisabledUserEnds() throws Exception {
+        makeUser("gone", "on", "nopass", "~*", "+@all");
+        var feed = request("gone:", "GET", "/v1/changes/6", "");
+        try (var lines = client.send(feed, BodyHandlers.ofLines()).body()) {
+            makeUser("gone", "off");
+            increment("6", "secret");
+
+            assertThat(lines.filter(line -> line.contains("secret")).findFirst()).isEmpty();
+        }
     }
 
     @Test

@@ -107,8 +107,8 @@ public final class Administration {
     }
 
     private void report(String word, List<String> more, Consumer<Answer> answer) {
-
-        if (!more.isEmpty() && !more.equals(List.of("--json"))) {
+        var hidesKeys = word.equals("status") && more.equals(List.of("--json", "--without-keys"));
+        if (!more.isEmpty() && !more.equals(List.of("--json")) && !hidesKeys) {
             throw refusal("%s takes nothing or --json, not '%s'", word, said(more));
         }
         var response = new CompletableFuture<Response>();
@@ -119,6 +119,8 @@ public final class Administration {
                 answer,
                 () ->
                         switch (awaitStatus(word, response)) {
+                            case Response.Inspected(var status) when hidesKeys ->
+                                    new Answer.Told(Reports.status(node, status).jsonWithoutKeys());
                             case Response.Inspected(var status) ->
                                     new Answer.Told(
                                             text(

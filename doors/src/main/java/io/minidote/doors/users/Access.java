@@ -7,6 +7,9 @@ import java.util.List;
 /// need them.
 public interface Access {
 
+    /// The keys of a request whose reply may name or show any key.
+    List<KeyUse> READS_ALL_KEYS = List.of(new KeyUse(Bytes.EMPTY, true, false, true));
+
     /// In small letters; a subcommand is `client|list`.
     String command();
 

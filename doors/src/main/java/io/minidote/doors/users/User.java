@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -93,7 +94,12 @@ public final class User {
     }
 
     public boolean mayReadAllKeys() {
-        return mayEverything || allows(new Access.KeyUse(Bytes.EMPTY, true, false, true));
+        return mayEverything || allows(Access.READS_ALL_KEYS.getFirst());
+    }
+
+    /// The keys whose names it sees in lists.
+    public Predicate<Bytes> readableKeys() {
+        return mayReadAllKeys() ? _ -> true : this::mayRead;
     }
 
     /// The patterns of the keys that it may read by a command.
@@ -110,8 +116,8 @@ public final class User {
     }
 
     private boolean allows(Access.KeyUse use) {
-        return Stream.concat(Stream.of(root), selectors.stream())
-                .anyMatch(selector -> selector.allows(use));
+        return root.allows(use)
+                || !selectors.isEmpty() && selectors.stream().anyMatch(each -> each.allows(use));
     }
 
     // --- rules

@@ -12,6 +12,7 @@ import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +90,93 @@ class UserRightsTest {
             replicas.heal();
             assertThat(a.ask("ACL", "DRYRUN", "bob", "SET", "k", "v")).isEqualTo("+OK");
             assertThat(a.ask("ACL", "LIST")).isEqualTo(b.ask("ACL", "LIST"));
+        }
+    }
+
+    @Test
+    void thePastNeedsARightOfItsOwn() throws IOException {
+        try (var door = open(Replicas.running("a").node("a"));
+                var admin = new RespClient(door.address())) {
+            admin.ask("ACL", "SETUSER", "bob", "on", "nopass", "~*", "+@read");
+            try (var bob = user("bob", door)) {
+                assertThat(bob.ask("MINIDOTE.AT", "0", "GET", "token"))
+                        .isEqualTo(noCommand("minidote.at"));
+                admin.ask("ACL", "SETUSER", "bob", "+@all", "-@dangerous");
+                assertThat(bob.ask("MINIDOTE.AT", "0", "GET", "token"))
+                        .isEqualTo(noCommand("minidote.at"));
+                admin.ask("ACL", "SETUSER", "bob", "+minidote.at");
+                assertThat(bob.ask("MINIDOTE.AT", "0", "GET", "token")).doesNotContain("NOPERM");
+            }
+        }
+    }
+
+    @Test
+    void aUserSeesOnlyTheNamesOfKeysThatItMayRead() throws IOException {
+        var options = RedisDoorOptions.at(0).with(it -> it.cluster = true);
+        var node = Replicas.running("a").node("a");
+        try (var door = RedisDoor.open(options, node, Admin.none(), NodeInfo.none());
+                var admin = new RespClient(door.address());
+                var listener = new RespClient(door.address())) {
+            for (var i = 0; i < 50; i++) {
+                admin.ask("SET", "session:{t}" + i, "v");
+            }
+            listener.ask("SUBSCRIBE", "__keyspace@0__:session:{t}1");
+            admin.ask(
+                    "ACL", "SETUSER", "bob", "on", "nopass", "~shop:*", "%W~session:*", "&*",
+                    "+@all");
+            try (var bob = user("bob", door)) {
+                assertThat(bob.ask("RANDOMKEY")).isEqualTo("nil");
+                assertThat(bob.ask("PUBSUB", "CHANNELS")).isEqualTo("[]");
+                admin.ask("SET", "shop:{t}", "v");
+                var slot = bob.ask("CLUSTER", "KEYSLOT", "t").substring(1);
+                var cursor = bob.ask("CLUSTERSCAN", "0").split("\"", -1)[1];
+                for (var request :
+                        List.of(
+                                "KEYS *",
+                                "SCAN 0 COUNT 1000",
+                                "RANDOMKEY",
+                                "CLUSTER GETKEYSINSLOT " + slot + " 100",
+                                "CLUSTERSCAN " + cursor + " COUNT 1000",
+                                "EVAL return(redis.call('KEYS','*')) 0")) {
+                    assertThat(bob.ask(request.split(" ")))
+                            .as(request)
+                            .contains("shop:")
+                            .doesNotContain("session:");
+                }
+                bob.ask("MULTI");
+                bob.ask("SET", "shop:{t}", "w");
+                bob.ask("KEYS", "*");
+                assertThat(bob.ask("EXEC")).contains("shop:").doesNotContain("session:");
+                assertThat(admin.ask("KEYS", "*")).contains("shop:", "session:");
+                assertThat(admin.ask("PUBSUB", "CHANNELS")).contains("session:");
+            }
+        }
+    }
+
+    @Test
+    void aCommandThatShowsAnyKeyNeedsTheRightToReadAll() throws IOException {
+        try (var door = open(Replicas.running("a").node("a"));
+                var admin = new RespClient(door.address())) {
+            admin.ask("ACL", "SETUSER", "bob", "on", "nopass", "~shop:*", "+@all");
+            for (var request :
+                    List.of(
+                            "MINIDOTE.EXPORT BEGIN",
+                            "MINIDOTE.EXPORT BEGIN KEYS",
+                            "MINIDOTE.AT 0 MINIDOTE.EXPORT BEGIN",
+                            "MINIDOTE.ADMIN lost --json",
+                            "MINIDOTE.ADMIN VERIFY",
+                            "SLOWLOG GET",
+                            "MONITOR")) {
+                try (var bob = user("bob", door)) {
+                    assertThat(bob.ask(request.split(" "))).as(request).isEqualTo(NO_KEY);
+                }
+            }
+            admin.ask("ACL", "SETUSER", "bob", "%R~*");
+            try (var bob = user("bob", door)) {
+                assertThat(bob.ask("MINIDOTE.EXPORT", "BEGIN")).doesNotContain("NOPERM");
+                admin.ask("ACL", "SETUSER", "bob", "resetkeys");
+                assertThat(bob.ask("MINIDOTE.EXPORT", "NEXT")).isEqualTo(NO_KEY);
+            }
         }
     }
 

@@ -29,12 +29,35 @@ export const DENIED = 403;
 
 const PATIENCE = 8000;
 
+// The header without a user keeps the browser from sending a password that it remembers.
+export const LOGGED_OUT = { authorization: 'Basic' };
+
+const stored = () => JSON.parse(sessionStorage.getItem('session')) ?? {};
+const store = next => sessionStorage.setItem('session', JSON.stringify(next));
+const forgetLogin = () => stored().name && store(LOGGED_OUT);
+
+// A logout at another console can't reach the storage of this one. So a login outlasts only a reload.
+if (performance.getEntriesByType('navigation')[0]?.type !== 'reload') forgetLogin();
+document.addEventListener('click', event => {
+  const link = event.target.closest?.('a[href]');
+  if (link && link.origin !== location.origin && !event.ctrlKey && !event.metaKey && !event.shiftKey) forgetLogin();
+});
+
 // The name of the user and its header Authorization. Both stay in this tab.
-export const session = JSON.parse(sessionStorage.getItem('session')) ?? {};
+export const session = stored();
+
+// The browser may keep this page in memory for its Back button.
+window.addEventListener('pagehide', event => {
+  if (!event.persisted || !session.name) return;
+  forgetLogin();
+  delete session.authorization;
+  document.body.style.display = 'none';
+});
+window.addEventListener('pageshow', event => event.persisted && session.name && location.reload());
 
 // Loads the page again, so that no data of the previous user remains.
 export function changeSession(next) {
-  sessionStorage.setItem('session', JSON.stringify(next));
+  store(next);
   location.reload();
 }
 

@@ -1,7 +1,7 @@
 // Starts the console: requests the state of the nodes, and shows the view in the address.
 
 import { h, show, toast } from './dom.js';
-import { ask, DENIED, Reading, UNKNOWN_USER } from './api.js';
+import { ask, changeSession, DENIED, LOGGED_OUT, Reading, session, UNKNOWN_USER } from './api.js';
 import { fromUrl } from './bytes.js';
 import { clientsView, slowView } from './clients.js';
 import { clusterView } from './cluster.js';
@@ -26,7 +26,8 @@ const VIEWS = [
   { path: 'search', title: 'Search', view: searchView },
 ];
 
-const status = new Reading(() => ask('/v1/status'), render);
+// The login of a disabled user ends, and does not return when the user is enabled again.
+const status = new Reading(() => ask('/v1/status'), () => (needsLogin() && session.name ? changeSession(LOGGED_OUT) : render()));
 const pulse = new Reading(() => ask('/v1/pulse'), render);
 
 // The data of all views. `nodes` has the status of each node by its HTTP address; this node has the

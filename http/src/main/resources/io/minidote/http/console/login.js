@@ -1,7 +1,7 @@
 // Logging in and out.
 
 import { h } from './dom.js';
-import { ask, changeSession, session, UNKNOWN_USER } from './api.js';
+import { ask, changeSession, LOGGED_OUT, session, UNKNOWN_USER } from './api.js';
 import { button, form } from './controls.js';
 
 export const loginView = () => h('section', { class: 'card login', 'data-key': 'login' },
@@ -20,6 +20,5 @@ async function logIn({ user, password }) {
   changeSession({ name, authorization });
 }
 
-// The header without a user keeps the browser from sending a password that it remembers.
 export const account = () => session.name && [h('span', { class: 'quiet small' }, session.name),
-  button('Log out', () => changeSession({ authorization: 'Basic' }), { id: 'log-out', class: 'plain' })];
+  button('Log out', () => changeSession(LOGGED_OUT), { id: 'log-out', class: 'plain' })];

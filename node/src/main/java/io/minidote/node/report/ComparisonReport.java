@@ -134,6 +134,10 @@ public record ComparisonReport(Status status) {
     }
 
     public SequencedMap<String, Object> values() {
+        return values(true);
+    }
+
+    SequencedMap<String, Object> values(boolean showsKeys) {
         var comparison = status.comparison();
         var values = new LinkedHashMap<String, Object>();
         comparison
@@ -147,7 +151,7 @@ public record ComparisonReport(Status status) {
                     values.put(
                             "differences",
                             findings.differences().entrySet().stream()
-                                    .map(each -> values(each.getKey(), each.getValue()))
+                                    .map(each -> values(each.getKey(), each.getValue(), showsKeys))
                                     .toList());
                     values.put("more_differences", findings.hasMore());
                 });
@@ -157,10 +161,10 @@ public record ComparisonReport(Status status) {
     }
 
     private static SequencedMap<String, Object> values(
-            KeyName name, Findings.Difference difference) {
+            KeyName name, Findings.Difference difference, boolean showsKey) {
         var values = new LinkedHashMap<String, Object>();
         values.put("bucket", name.bucket().toString());
-        values.put("key", name.key().toString());
+        values.put("key", showsKey ? name.key().toString() : "(not shown)");
         values.put("majority", difference.hasMajority());
         values.put("members", texts(difference.members()));
         return values;

@@ -353,6 +353,13 @@ public record StatusReport(
         return ReportJson.write(values());
     }
 
+    /// For a user that may not read all keys.
+    public String jsonWithoutKeys() {
+        var values = values();
+        values.put("comparison", comparison().values(false));
+        return ReportJson.write(values);
+    }
+
     public String membersJson() {
         var values = new LinkedHashMap<String, Object>();
         values.put("cluster", identity().get("cluster"));

@@ -58,7 +58,7 @@ public sealed class UserRights implements Permissions permits Login {
         return identity.name();
     }
 
-    /// The user as some data has it; nothing if it has been deleted.
+    @Override
     public Optional<User> in(UserData data) {
         return identity.in(data);
     }

@@ -77,8 +77,9 @@ public final class Databases {
     private static Answer keys(ReadContext context, Request request) {
         var pattern = Glob.exact(request.word(1));
         var all = request.word(1).equals(EVERYTHING);
+        var readable = request.readableKeys(context);
         return Answer.list(
-                keys(context.bucket(request.bucket()), key -> all || pattern.matches(key)),
+                keys(context.bucket(request.bucket()), all ? readable : readable.and(pattern::matches)),
                 Answer.Bulk::new);
     }
 

@@ -120,7 +120,11 @@ public interface Fact {
     }
 
     /// The keys or prefixes beside [Keys] to which a user needs rights.
-    record OtherKeys(Function<List<Bytes>, List<Access.KeyUse>> ofWords) implements Fact {}
+    record OtherKeys(Function<List<Bytes>, List<Access.KeyUse>> ofWords) implements Fact {
+
+        /// Of a command whose reply may name or show any key.
+        public static final OtherKeys ALL = new OtherKeys(_ -> Access.READS_ALL_KEYS);
+    }
 
     /// The channels to which a user needs rights.
     record Channels(Function<List<Bytes>, List<Access.ChannelUse>> ofWords) implements Fact {}

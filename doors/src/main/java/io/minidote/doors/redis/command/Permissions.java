@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import java.util.Optional;
 
@@ -31,6 +32,9 @@ public interface Permissions {
 
     /// Whether the user may run a command; a denial is not logged.
     boolean allows(Command command, Request request, UserData data);
+
+    /// The user as some data has it; nothing if it has been deleted.
+    Optional<User> in(UserData data);
 
     /// How the client is known as a reader of streams.
     String nameAsReader();

@@ -3,11 +3,13 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Edit;
 import io.minidote.doors.users.User;
+import io.minidote.doors.users.UserData;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +80,18 @@ public final class Request {
     /// Whether the latest check of its rights found a user without any restrictions.
     public boolean mayEverything() {
         return permitted != null && permitted.mayEverything();
+    }
+
+    /// The keys whose names its reply may list.
+    ///
+    /// @param data has the user, unless the rights to this request were checked
+    public Predicate<Bytes> readableKeys(UserData data) {
+        if (permitted != null) {
+            return permitted.readableKeys();
+        }
+        return login.isEmpty()
+                ? _ -> true
+                : login.get().in(data).map(User::readableKeys).orElse(_ -> false);
     }
 
     public void permit(User user) {
@@ -178,6 +192,13 @@ public final class Request {
     public Request behind(int from) {
         return new Request(
                 bucket, Arrays.copyOfRange(words, from, words.length), chance, door, login, reader);
+    }
+
+    /// The same for a request whose rights were checked together with those of this one.
+    public Request checkedBehind(int from) {
+        var inside = behind(from);
+        inside.permitted = permitted;
+        return inside;
     }
 
     /// A request with other words, of the same client.

@@ -12,6 +12,8 @@ import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.AdminAccess;
+import io.minidote.doors.users.User;
 import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +75,12 @@ public final class BlockingRequests {
 
     /// MINIDOTE.ADMIN
     public void administer(Request request) {
-        administer(request.from(1), answer -> answer);
+        var words = request.from(1);
+        if (client.login().now().filter(User::mayReadAllKeys).isEmpty()) {
+            var texts = words.stream().map(Bytes::text).toList();
+            words = AdminAccess.withoutKeys(texts).stream().map(Bytes::of).toList();
+        }
+        administer(words, answer -> answer);
     }
 
     /// DEBUG DIGEST

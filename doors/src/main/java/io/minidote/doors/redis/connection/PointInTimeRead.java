@@ -42,7 +42,7 @@ sealed interface PointInTimeRead {
             case Decoded.Value<PointInTime>(var then) ->
                     request.size() == 2
                             ? new Question(then, Scope.of(List.of()), PointInTimeRead::clock)
-                            : of(then, request.behind(2), exports);
+                            : of(then, request.checkedBehind(2), exports);
         };
     }
 

@@ -18,7 +18,9 @@ import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
+import io.minidote.doors.users.AdminAccess;
 import io.minidote.doors.users.LoginBarrier;
 import io.minidote.shard.Slots;
 import java.util.ArrayList;
@@ -176,18 +178,21 @@ public final class ControlCommands {
                             Trait.FOR_SUBSCRIBERS),
                     MINIDOTE.flow(
                             "minidote.at clock|time [command [argument …]]",
-                            Manner.READS,
+                            Manner.LOOKS_INSIDE,
                             "Runs a reading command on an earlier state, as far back as "
                                     + "log.history.* reaches: that of a clock, or of a time such as "
                                     + "2026-01-31T08:30:00Z, also in seconds or milliseconds since 1970. "
                                     + "Without a command it returns the clock of that moment.",
                             ConnectionStep.waiting(BlockingRequests::at).withData(),
-                            Trait.WRAPS_READ),
+                            Trait.WRAPS_READ,
+                            Fact.categories("admin")),
                     MINIDOTE.flow(
                             "minidote.admin word …",
                             Manner.ADMINISTERS,
                             "Administration, such as status --json, members, lost, leave, forget NAME.",
                             ConnectionStep.waiting(BlockingRequests::administer),
+                            new Fact.OtherKeys(words ->
+                                    words.size() > 1 ? AdminAccess.keys(words.get(1).text()) : List.of()),
                             Trait.FOR_PROVISIONAL_LOGINS.when((_, request) ->
                                     request.size() > 1
                                             && LoginBarrier.allowsProvisionally(
@@ -209,10 +214,17 @@ public final class ControlCommands {
                             + " PROGRESS estimates the memory of the exported data and of all data, in bytes.",
                     (connection, request) -> connection.exports().answer(request),
                     Trait.EXPORTS,
+                    new Fact.OtherKeys(ControlCommands::exported),
                     Fact.categories("read"),
                     Trait.OF_TOOLS);
 
     private ControlCommands() {}
+
+    private static List<KeyUse> exported(List<Bytes> words) {
+        return words.size() > 1 && List.of("BEGIN", "NEXT").contains(Request.upper(words.get(1)))
+                ? Access.READS_ALL_KEYS
+                : List.of();
+    }
 
     /// The keys of MINIDOTE.WATCH. A prefix stands for all keys that begin like it, and a bucket
     /// for all there are.

@@ -47,11 +47,13 @@ public final class DiagnosticCommands {
     public static final List<Command> COMMANDS =
             List.of(
                     SERVER.container("slowlog", "Shows slow commands."),
-                    admin(
+                    SERVER.talk(
                             "slowlog|get [count]",
+                            Manner.ADMINISTERS,
                             "Returns the latest commands slower than slowlog-log-slower-than, "
                                     + "without their wait for the disk.",
-                            DiagnosticCommands::slow),
+                            DiagnosticCommands::slow,
+ Fact.OtherKeys.ALL),
                     admin(
                             "slowlog|len",
                             "Returns the number of entries, at most slowlog-max-len.",

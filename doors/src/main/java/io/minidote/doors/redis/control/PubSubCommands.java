@@ -15,6 +15,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions.Kind;
+import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.pubsub.Subscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions.Where;
 import io.minidote.doors.users.Access.ChannelUse;
@@ -84,7 +85,7 @@ public final class PubSubCommands {
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the channels that have subscribers.",
                             (connection, request) ->
-                                    channels(request, all(connection).channels(Where.EVERYWHERE))),
+                                    channels(connection, request, all(connection).channels(Where.EVERYWHERE))),
                     PUBSUB.talk(
                             "pubsub|numsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -101,7 +102,7 @@ public final class PubSubCommands {
                             "pubsub|shardchannels [pattern]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the SSUBSCRIBE channels that have subscribers.",
-                            (connection, request) -> channels(request, all(connection).shards())),
+                            (connection, request) -> channels(connection, request, all(connection).shards())),
                     PUBSUB.talk(
                             "pubsub|shardnumsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -153,7 +154,7 @@ public final class PubSubCommands {
         return Answer.number(request.door().audience(channel));
     }
 
-    private static Answer channels(Request request, Collection<Bytes> all) {
+    private static Answer channels(Connection connection, Request request, Collection<Bytes> all) {
         if (request.size() > 3) {
             return Errors.wrongSubcommand(request);
         }
@@ -162,8 +163,10 @@ public final class PubSubCommands {
             return Errors.PATTERN_TOO_LONG;
         }
         var glob = Glob.exact(pattern);
+        var readable = request.readableKeys(connection.session().readContext());
         return new Answer.Many(
-                all.stream().filter(glob::matches).<Answer>map(Answer.Bulk::new).toList());
+                all.stream().filter(glob::matches)
+                .filter(channel -> KeyEvents.keyOf(channel).map(readable::test).orElse(true)).<Answer>map(Answer.Bulk::new).toList());
     }
 
     /// @param stored the name of a channel in [Subscriptions]

@@ -117,6 +117,7 @@ public final class ServerCommands {
                                 connection.monitor();
                                 return Answer.OK;
                             },
+                            Fact.OtherKeys.ALL,
                             Trait.FOR_PROVISIONAL_LOGINS),
                     SERVER.talk(
                             "lolwut [VERSION version]",

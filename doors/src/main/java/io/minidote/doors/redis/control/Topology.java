@@ -259,12 +259,13 @@ public final class Topology {
         if (slot.getAsLong() < 0 || slot.getAsLong() >= Slots.COUNT || most.getAsLong() < 0) {
             return Answer.error("Invalid slot" + (lists ? " or number of keys" : ""));
         }
+        var context = connection.session().readContext();
         var keys =
-                Databases.keys(connection.session().readContext().bucket(request.bucket())).stream()
+                Databases.keys(context.bucket(request.bucket())).stream()
                         .filter(key -> Slots.of(key) == slot.getAsLong());
         return lists
                 ? new Answer.Many(
-                        keys.limit(most.getAsLong()).<Answer>map(Answer.Bulk::new).toList())
+                        keys.filter(request.readableKeys(context)).limit(most.getAsLong()).<Answer>map(Answer.Bulk::new).toList())
                 : Answer.number(keys.count());
     }
 

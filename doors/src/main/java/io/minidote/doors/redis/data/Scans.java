@@ -153,12 +153,13 @@ public final class Scans {
             Predicate<Bytes> filter,
             LongFunction<Bytes> cursor) {
         var page = new Page(options);
+        var readable = request.readableKeys(context);
         var next =
                 context.bucket(request.bucket())
                         .walk(
                                 place,
                                 options.count(),
-                                key -> filter.test(key) && page.matches(key),
+                                key -> filter.test(key) && page.matches(key) && readable.test(key),
                                 (key, types) -> {
                                     if (options.wants(KeySpace.shownAs(types))) {
                                         page.add(key);
@@ -172,16 +173,17 @@ public final class Scans {
         var keys = context.bucket(request.bucket());
         var chance = request.chance();
         var start = chance.nextLong(Bucket.PLACES);
+        var readable = request.readableKeys(context);
         var choices = keysAfter(keys, start);
         while (!choices.isEmpty()) {
             var key = choices.remove(chance.nextInt(choices.size()));
-            if (keys.has(key)) {
+            if (readable.test(key) && keys.has(key)) {
                 return new Answer.Bulk(key);
             }
         }
         var place = start;
         for (var ends = 0; choices.isEmpty() && ends < 2; ends += place == 0 ? 1 : 0) {
-            place = keys.walk(place, MANY, (key, _) -> choices.add(key));
+            place = keys.walk(place, MANY, readable, (key, _) -> choices.add(key));
         }
         return choices.isEmpty()
                 ? Answer.NIL

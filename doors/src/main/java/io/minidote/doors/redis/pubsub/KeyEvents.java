@@ -2,6 +2,7 @@ package io.minidote.doors.redis.pubsub;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.crdt.Expiry;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Attempt;
@@ -203,5 +204,16 @@ public final class KeyEvents {
     private void tell(Bytes prefix, KeyChange.OfKey notice, Bytes about, Bytes text) {
         var channel = ByteWriter.joined(prefix, notice.bucket(), BEHIND_BUCKET, about);
         subscriptions.announce(new Announcement(channel, text), Optional.of(notice.key()));
+    }
+
+    /// The key in the name of a channel such as `__keyspace@0__:key`.
+    public static Optional<Bytes> keyOf(Bytes channel) {
+        var at =
+                channel.startsWith(KEYSPACE)
+                        ? Latin1.text(channel).indexOf(Latin1.text(BEHIND_BUCKET))
+                        : -1;
+        return at < 0
+                ? Optional.empty()
+                : Optional.of(channel.slice(at + BEHIND_BUCKET.length(), channel.length()));
     }
 }
