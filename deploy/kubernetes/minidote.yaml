@@ -1,12 +1,13 @@
 # Three replicas with stable names and volumes.
 #
-#     minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote
+#     minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote minidote.NAMESPACE{,.svc,.svc.cluster.local}
 #     kubectl create secret generic minidote \
 #         $(for n in minidote-{0,1,2}; do echo --from-file=$n.pem=secrets/$n/node.pem --from-file=$n.key=secrets/$n/node.key; done) \
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     kubectl apply --filename deploy/kubernetes/minidote.yaml
 #
-# minidote-certificates is in bin/ of the archive, and in deploy/bin/ of a checkout.
+# minidote-certificates is in bin/ of the archive, and in deploy/bin/ of a checkout. Keep the folder secrets: clients need
+# its ca.pem, and `minidote-certificates --renew secrets` renews the certificates, which expire after 824 days.
 #
 # A change of the pods, such as a new image, takes effect with:
 #
@@ -20,6 +21,8 @@
 #     kubectl exec minidote-2 -- minidote leave
 #     kubectl scale statefulset minidote --replicas 2
 #     kubectl exec minidote-0 -- minidote forget minidote-2
+#
+# If it was one of the first three, also remove it from MINIDOTE_NODES.
 
 apiVersion: v1
 kind: Service
@@ -82,17 +85,21 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: MINIDOTE_HTTP_NAMES, value: "minidote.$(NAMESPACE),minidote.$(NAMESPACE).svc,minidote.$(NAMESPACE).svc.cluster.local" }
             - { name: MINIDOTE_PEER_HOST, value: 0.0.0.0 }
+            - { name: MINIDOTE_PEER_ADVERTISE, value: "0.0.0.0:7800" } # the pod's address, which peers learn sooner than from DNS
             - { name: MINIDOTE_JOIN, value: "minidote-peers:7800" }
-            - { name: MINIDOTE_JOIN_EXPECT, value: "3" }
+            # Only these three create a cluster, all together. Further pods join it, and need no entry.
+            - { name: MINIDOTE_NODES, value: "minidote-0@minidote-0.minidote-peers:7800,minidote-1@minidote-1.minidote-peers:7800,minidote-2@minidote-2.minidote-peers:7800" }
             - { name: MINIDOTE_UNPROTECTED_PORTS, value: refuse }
             - { name: MINIDOTE_REDIS_PASSWORD_FILE, value: /secrets/password }
+            - { name: MINIDOTE_REDIS_TLS_CERTIFICATE, value: /secrets/node.pem }
+            - { name: MINIDOTE_REDIS_TLS_KEY, value: /secrets/node.key }
             - { name: MINIDOTE_PEER_TLS_CERTIFICATE, value: /secrets/node.pem }
             - { name: MINIDOTE_PEER_TLS_KEY, value: /secrets/node.key }
             - { name: MINIDOTE_PEER_TLS_CA, value: /secrets/ca.pem }
           ports: [{ name: redis, containerPort: 6379 }, { name: peers, containerPort: 7800 }, { name: http, containerPort: 8080 }]
-          startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, failureThreshold: 150 }
-          livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 10, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 5 }
+          startupProbe: { httpGet: { path: /livez, port: http, scheme: HTTPS }, periodSeconds: 2, failureThreshold: 150 }
+          livenessProbe: { httpGet: { path: /livez, port: http, scheme: HTTPS }, periodSeconds: 10, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /readyz, port: http, scheme: HTTPS }, periodSeconds: 5 }
           # For 640 MiB of data; from 4Gi on, data gets 50 %. A node may use 90 % of its limit, so it requests all of it.
           resources: { requests: { cpu: 500m, memory: 2Gi }, limits: { memory: 2Gi } }
           volumeMounts:

@@ -4,13 +4,13 @@
 # Set image, memory and storage in that file. For three shards:
 #
 #     pods=$(echo minidote-s{1..3}-{0,1,2})
-#     minidote-certificates --nodes "${pods// /,}" secrets
+#     minidote-certificates --nodes "${pods// /,}" secrets minidote-s{1..3}{,.NAMESPACE.svc}
 #     kubectl create secret generic minidote \
 #         $(for n in $pods; do echo --from-file=$n.pem=secrets/$n/node.pem --from-file=$n.key=secrets/$n/node.key; done) \
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     bash deploy/kubernetes/shards.sh 3 | kubectl apply --filename -
 #
-# Cluster clients connect to minidote-s1:6379. N is fixed once the shards have started. After a change of the pods:
+# Cluster clients connect to minidote-s1:6379 by TLS, with secrets/ca.pem. N is fixed once the shards have started. After a change of the pods:
 #
 #     bash deploy/kubernetes/rollout.sh minidote-s{1..3}
 

@@ -71,6 +71,8 @@ class DeploymentTest {
         for (var setting :
                 List.of(
                         Setting.REDIS_PASSWORD_FILE,
+                        Setting.REDIS_TLS_CERTIFICATE,
+                        Setting.REDIS_TLS_KEY,
                         Setting.PEER_TLS_CERTIFICATE,
                         Setting.PEER_TLS_KEY,
                         Setting.PEER_TLS_CA)) {
@@ -215,7 +217,17 @@ class DeploymentTest {
         var configuration = load(environment);
         assertThat(PortWarnings.of(configuration)).isEmpty();
         assertThat(configuration.get(Setting.NODE_SITE)).isNotEmpty();
-        assertThat(configuration.get(Setting.JOIN_EXPECT)).isEqualTo(at(set, "spec", "replicas"));
+        // A further pod waits for the first ones, however many new pods it hears.
+        environment.put("MINIDOTE_NODE_NAME", name + "-3");
+        var further = load(environment);
+        assertThat(further.get(Setting.JOIN_EXPECT)).isZero();
+        assertThat(further.peers())
+                .hasSize(at(set, "spec", "replicas"))
+                .allSatisfy(first -> {
+                    assertThat(first.name()).matches(name + "-[012]");
+                    assertThat(first.host())
+                            .isEqualTo(first.name() + "." + at(set, "spec", "serviceName"));
+                });
         assertThat(configuration.text(Setting.JOIN))
                 .isEqualTo(at(set, "spec", "serviceName") + ":" + Setting.PEER_PORT.byDefault());
         checkSecrets(configuration, "/secrets");
@@ -234,6 +246,8 @@ class DeploymentTest {
                     .isIn("/livez", "/readyz");
             assertThat(DeploymentTest.<String>at(container, probe, "httpGet", "port"))
                     .isEqualTo("http");
+            assertThat(DeploymentTest.<String>at(container, probe, "httpGet", "scheme"))
+                    .isEqualTo("HTTPS");
         }
         assertThat(read("container/Containerfile"))
                 .contains("--uid " + at(pod, "securityContext", "runAsUser"));

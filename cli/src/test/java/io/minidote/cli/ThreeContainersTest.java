@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.link.tls.Tls;
 import io.minidote.local.FreePorts;
 import io.minidote.programs.Loopback;
 import io.minidote.programs.Program;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +50,8 @@ class ThreeContainersTest {
     @TempDir private Path folder;
     private final List<Pod> pods = List.of(new Pod(0), new Pod(1), new Pod(2));
     private final Map<Pod, Process> running = new HashMap<>();
-    private final HttpClient http = HttpClient.newHttpClient();
+    private SSLContext tls;
+    private HttpClient http = HttpClient.newHttpClient();
     private ContainerImage image;
     private Object podSpec;
 
@@ -81,13 +84,13 @@ class ThreeContainersTest {
         Files.writeString(
                 folder.resolve("hosts"),
                 pods.stream()
-                        .map(pod -> pod.host() + " minidote-peers\n")
+                        .map(pod -> "%s minidote-peers %s.minidote-peers\n".formatted(pod.host(), pod.name()))
                         .collect(Collectors.joining("", "127.0.0.1 localhost\n", "")));
         new Shell(folder)
                 .run(
                         """
                         set -e; umask 022
-                        minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote
+                        minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote 127.0.0.{11,12,13}
                         for n in minidote-{0,1,2}; do
                             mkdir -p $n/{data,tmp}; cp secrets/$n/node.pem secrets/$n.pem; cp secrets/$n/node.key secrets/$n.key
                         done
@@ -97,6 +100,10 @@ class ThreeContainersTest {
                         chown -R 10001 secrets minidote-?
                         """
                                 .formatted(PASSWORD));
+        var authority = Optional.of(folder.resolve("secrets/ca.pem"));
+        tls = Tls.toNodes("", authority, Optional.empty(), Optional.empty());
+        http.close();
+        http = HttpClient.newBuilder().sslContext(tls).build();
         var free = FreePorts.find(3);
         ports = Map.of("redis", free.get(0), "peers", free.get(1), "http", free.get(2));
     }
@@ -199,8 +206,9 @@ class ThreeContainersTest {
                     variables.put("MINIDOTE_" + setting + "_HOST", pod.host());
                     variables.put("MINIDOTE_" + setting + "_PORT", "" + ports.get(port));
                 });
-        variables.compute(
-                "MINIDOTE_JOIN", (_, join) -> join.replace(":7800", ":" + ports.get("peers")));
+        variables.replaceAll((_, value) -> value.replace(":7800", ":" + ports.get("peers")));
+        // All connections come from 127.0.0.1.
+        variables.compute("MINIDOTE_PEER_ADVERTISE", (_, any) -> any.replace("0.0.0.0", pod.host()));
         String memory = at(podSpec, "containers", 0, "resources", "limits", "memory");
         variables.put(
                 "MINIDOTE_JAVA_OPTS",
@@ -282,7 +290,7 @@ class ThreeContainersTest {
     }
 
     private HttpResponse<String> get(Pod pod, String path) throws Exception {
-        var address = URI.create("http://%s:%d%s".formatted(pod.host(), ports.get("http"), path));
+        var address = URI.create("https://%s:%d%s".formatted(pod.host(), ports.get("http"), path));
         var request = HttpRequest.newBuilder(address).timeout(PATIENCE);
         if (path.equals("/metrics")) {
             request.header(
@@ -305,7 +313,7 @@ class ThreeContainersTest {
     }
 
     private Reply call(Pod pod, String... words) {
-        try (var client = RespConnection.open(pod.host(), ports.get("redis"), PATIENCE)) {
+        try (var client = RespConnection.open(pod.host(), ports.get("redis"), PATIENCE, Optional.of(tls), true)) {
             client.call("AUTH", PASSWORD);
             return client.call(words);
         } catch (IOException failed) {
