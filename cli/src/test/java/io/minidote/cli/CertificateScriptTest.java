@@ -69,8 +69,22 @@ class CertificateScriptTest {
                 openssl verify -trusted old/ca.pem node.pem
                 openssl verify -trusted ca.pem old/node.pem
                 """);
-        var later = Instant.now().plus(Duration.ofDays(3000));
+        var later = Instant.now().plus(Duration.ofDays(820));
         verify("-verify_hostname db.example -attime " + later.getEpochSecond());
+    }
+
+    /// Safari refuses longer ones.
+    @Test
+    void aNodesCertificateLastsAtMost825Days() throws Exception {
+        shell.run(
+                """
+                set -e
+                minidote-certificates --nodes a short
+                openssl x509 -in short/a/node.pem -noout -checkend $((825 * 86400)) && exit 1
+                openssl x509 -in short/ca.pem -noout -checkend $((3600 * 86400))
+                minidote-certificates --renew --days 826 short && exit 1
+                true
+                """);
     }
 
     @Test

@@ -62,6 +62,7 @@ record NextSteps(Path folder, Plan plan, @Nullable OldFolder old, PrintWriter ou
                 "The console is at https://%s, for the user default. %s monitors all nodes.%n",
                 first.host().at(first.http()), local(Templates.PROMETHEUS));
         out.printf("Keep %s away from the nodes: it admits any node.%n", local(Secrets.CA_KEY));
+        out.printf("You need it in two years, for minidote-certificates --renew.%n");
     }
 
     private void move(OldFolder from, Member first) throws IOException {
