@@ -296,6 +296,7 @@ class UserRightsTest {
                         .isEqualTo(NO_KEY);
                 assertThat(bob.ask("MINIDOTE.READ", "0", "set_aw", "app:1", "0", "set_aw", "k"))
                         .isEqualTo(NO_KEY);
+                admin.ask("ACL", "SETUSER", "bob", "+minidote.at");
                 assertThat(bob.ask("MINIDOTE.AT", "0", "GET", "k")).isEqualTo(NO_KEY);
                 assertThat(bob.ask("OBJECT", "ENCODING", "k")).isEqualTo(NO_KEY);
                 assertThat(bob.ask("COPY", "app:1", "k")).isEqualTo(NO_KEY);
