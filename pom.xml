@@ -80,7 +80,7 @@
         <minidote.test-times>${maven.multiModuleProjectDirectory}/target/test-times.txt</minidote.test-times>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
-        <zstd-jni.version>1.5.7-9</zstd-jni.version>
+        <zstd-jni.version>1.5.7-28</zstd-jni.version>
         <microraft.version>0.9</microraft.version>
         <lucene.version>10.6.0</lucene.version>
         <netty.version>4.2.18.Final</netty.version>

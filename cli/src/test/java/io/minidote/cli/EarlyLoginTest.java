@@ -109,6 +109,20 @@ class EarlyLoginTest {
     }
 
     @Test
+    void noStrangerJoinsANodeWhoseUsersHavePasswords() throws IOException {
+        try (var member = Server.open(settings(0, Map.of()))) {
+            ShardsInTest.eventually(() -> assertThat(member.node().hasLoaded()).isTrue());
+            var join = Map.of("join", "127.0.0.1:" + peerPorts.getFirst());
+            try (var stranger = Server.open(settings(1, join))) {
+                ShardsInTest.eventually(() ->
+                        assertThat(stranger.node().serving().toString())
+                                .contains("asks its clients for a login"));
+                assertThat(member.node().view().membership().members()).hasSize(1);
+            }
+        }
+    }
+
+    @Test
     void aProvisionalLoginOfADisabledUserOpensNoCommand() throws IOException {
         try (var server = Server.open(settings(0, Map.of()))) {
             assertThat(

@@ -6,6 +6,7 @@ import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
 import io.minidote.doors.redis.protocol.Limits;
+import io.minidote.doors.users.UserData;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
@@ -59,6 +60,7 @@ public record RedisPort(
 
     private RedisDoor tuned(RedisDoor door) {
         TUNED.forEach(setting -> door.set(setting.key(), configuration.text(setting)));
+        node.reportLogins(() -> !door.users().areOpen(UserData.of(node.view())));
         return door;
     }
 

@@ -9,7 +9,7 @@ public record LineOptions(Compression compression, Bandwidth maxRate) {
 
     /// The values of `peer.compression`.
     public enum Compression {
-        /// For distant peers, and on slow or limited lines.
+        /// For distant peers, and on slow or limited lines; never under TLS.
         AUTO,
 
         /// For all peers that accept it.

@@ -91,6 +91,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     private volatile boolean getsShardReports;
     private volatile BooleanSupplier refusesRedisWrites = () -> false;
+    private volatile BooleanSupplier asksForLogins = () -> false;
     private volatile Supplier<Map<String, Instant>> doorCertificateEnds = Map::of;
     volatile Supplier<Optional<String>> searchAdvice = Optional::empty;
 
@@ -160,7 +161,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                         configuration.get(Setting.PEER_MAX_RATE));
         PortWarnings.checkPeers(configuration);
         var password = ConfiguredPeerPassword.of(configuration);
-        startOnDisk(configuration, options -> new JGroupsLink(options, line, password));
+        var isOpen = PortWarnings.admitsStrangersByDefault(configuration);
+        BooleanSupplier refuses = () -> isOpen && asksForLogins.getAsBoolean();
+        startOnDisk(
+                configuration,
+                options -> new JGroupsLink(options, line, password).refusingStrangers(refuses));
     }
 
     private void startOnDisk(Configuration configuration, Function<LinkOptions, Link> links)
@@ -229,6 +234,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// Lets the status show that the embedding program refuses writes of Redis clients.
     public void reportRefusedWrites(BooleanSupplier refuses) {
         refusesRedisWrites = NullCheck.of(refuses, "refuses");
+    }
+
+    /// While clients need a login, a node that can't check its peers lets no stranger join.
+    public void reportLogins(BooleanSupplier areNeeded) {
+        asksForLogins = NullCheck.of(areNeeded, "areNeeded");
     }
 
     boolean refusesRedisWrites() {

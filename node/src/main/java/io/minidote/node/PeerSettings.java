@@ -93,7 +93,7 @@ interface PeerSettings {
                     "peer.compression",
                     SettingType.oneOf(LineOptions.Compression.class),
                     LineOptions.USUAL.compression(),
-                    "`auto` compresses for distant peers and on slow links, `on` for all peers, `off` in neither direction");
+                    "`auto` compresses for distant peers and on slow links, but not with TLS; `on` for all peers, `off` in neither direction");
 
     Setting<Bandwidth> PEER_MAX_RATE =
             new Setting<>(

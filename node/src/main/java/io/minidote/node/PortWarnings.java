@@ -29,6 +29,12 @@ public final class PortWarnings {
         check(configuration, Stream.of(peers(configuration)));
     }
 
+    /// Whether the port for peers asks for nothing, and no operator has accepted that.
+    static boolean admitsStrangersByDefault(Configuration configuration) {
+        return !checksPeers(configuration)
+                && configuration.get(Setting.UNPROTECTED_PORTS) == OpenPorts.Policy.REFUSE;
+    }
+
     private static void check(Configuration configuration, Stream<Optional<String>> ports) {
         var open = ports.flatMap(Optional::stream).toList();
         switch (configuration.get(Setting.UNPROTECTED_PORTS)) {

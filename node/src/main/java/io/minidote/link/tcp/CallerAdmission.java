@@ -9,6 +9,7 @@ import io.minidote.link.Standing;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// Decides which callers this node accepts, and takes the addresses that they report.
 final class CallerAdmission implements Inbound.Host {
@@ -16,6 +17,9 @@ final class CallerAdmission implements Inbound.Host {
     private final LocalPeer self;
     private final Peers peers;
     private final PeerDiscovery discovery;
+
+    /// Whether only members and configured peers are admitted.
+    volatile BooleanSupplier refusesStrangers = () -> false;
 
     CallerAdmission(LocalPeer self, Peers peers, PeerDiscovery discovery) {
         this.self = self;
@@ -42,6 +46,7 @@ final class CallerAdmission implements Inbound.Host {
                     caller.address(), from.getHostAddress());
         }
         var standing = self.standing().get();
+        demandKnown(caller.name(), standing);
         demandSameCluster(caller, standing);
         if (relation == PeerRelation.UPLINK && self.role().isEdge()) {
             throw refusal(
@@ -58,6 +63,16 @@ final class CallerAdmission implements Inbound.Host {
                     self.name(), standing.unfit().orElse("has cut the link"));
         }
         return Optional.of(admit(caller));
+    }
+
+    private void demandKnown(String name, Standing standing) {
+        if (refusesStrangers.getAsBoolean()
+                && !standing.members().contains(name)
+                && self.options().peers().stream().noneMatch(peer -> peer.name().equals(name))) {
+            throw refusal(
+                    "%s asks its clients for a login, but has no password that %s could prove: give all nodes the same peer.password-file, or peer.tls.*",
+                    self.name(), name);
+        }
     }
 
     private void demandSameCluster(Introduction caller, Standing standing) {

@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,12 @@ public final class JGroupsLink implements Link {
                 options.role().isEdge()
                         ? Optional.of(new Uplink(self, peers, lookup, refusals, admission, relay))
                         : Optional.empty();
+    }
+
+    /// While the condition holds, callers must be members or configured peers.
+    public JGroupsLink refusingStrangers(BooleanSupplier condition) {
+        admission.refusesStrangers = condition;
+        return this;
     }
 
     @Override

@@ -51,6 +51,7 @@ final class Transmitter implements AutoCloseable {
     private final SendingEnd line;
     private final Peer peer;
     private final LineOptions options;
+    private final boolean isEncrypted;
     private final boolean isExtended;
     private final boolean isQuiet;
     private final Lanes lanes;
@@ -83,10 +84,11 @@ final class Transmitter implements AutoCloseable {
     private Zstd.@Nullable Packer packer;
 
     Transmitter(
-            SendingEnd line, Peer peer, LineOptions options, boolean isExtended, boolean isQuiet) {
+            SendingEnd line, Peer peer, LineOptions options, boolean isEncrypted, boolean isExtended, boolean isQuiet) {
         this.line = line;
         this.peer = peer;
         this.options = options;
+        this.isEncrypted = isEncrypted;
         this.isExtended = isExtended;
         this.isQuiet = isQuiet;
         takenData = peer.sendQueue.takenData();
@@ -193,11 +195,13 @@ final class Transmitter implements AutoCloseable {
         return window;
     }
 
+    /// Compressed lengths confirm guesses about other clients' values, which encryption is meant to
+    /// hide. One message can carry many requests, so a history for each message would not help.
     private boolean pays(long now) {
         return switch (options.compression()) {
             case ON -> true;
             case OFF -> false;
-            case AUTO -> options.maxRate().isLimited() || window.isDistant() || window.isSlow(now);
+            case AUTO -> !isEncrypted && (options.maxRate().isLimited() || window.isDistant() || window.isSlow(now));
         };
     }
 

@@ -118,6 +118,29 @@ class BrokenConnectionsTest {
         awaitNothingKept();
     }
 
+    /// The length of a compressed guess would show whether an earlier message had the same bytes.
+    @Test
+    void withTlsARightGuessIsAsLongAsAWrongOne(@TempDir Path folder) throws Exception {
+        var files = Certificates.in(folder, "cluster").issue("node");
+        var limited = new LineOptions(LineOptions.Compression.AUTO, Bandwidth.parse("100mbit"));
+        var ofC = new PeerAddress("c", "127.0.0.1", Ports.free());
+        var ofD = new PeerAddress("d", "127.0.0.1", Ports.free());
+        var atC = new Recorder();
+        var atD = new Recorder();
+        try (var c = new JGroupsLink(LinkOptions.of(ofC, List.of(ofD)).secured(files), limited);
+                var d = new JGroupsLink(LinkOptions.of(ofD, List.of(ofC)).secured(files), limited)) {
+            c.start(atC);
+            d.start(atD);
+            within(() -> assertThat(atC.hints()).contains("+d"));
+            c.send("d", message(20_000));
+            within(() -> assertThat(atD.received()).hasSize(1));
+            c.send("d", message(20_000));
+            within(() -> assertThat(atD.received()).hasSize(2));
+
+            within(() -> assertThat(line(c, "d").wireBytes()).isGreaterThan(40_000));
+        }
+    }
+
     @Test
     void itArrivesWithTlsAndCompression(@TempDir Path folder) throws Exception {
         tls = Optional.of(Certificates.in(folder, "cluster").issue("node"));
