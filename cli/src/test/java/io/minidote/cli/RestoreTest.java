@@ -359,6 +359,8 @@ class RestoreTest {
         ask(atA, "ACL SETUSER default resetkeys ~[a-y]*");
         try {
             deletesNothing("NOPERM");
+            ask(atA, "ACL SETUSER default %R~*");
+            deletesNothing("NOPERM");
         } finally {
             ask(atA, "ACL SETUSER default allkeys");
         }

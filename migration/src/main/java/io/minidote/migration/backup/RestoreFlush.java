@@ -32,6 +32,7 @@ record RestoreFlush(
             throw BackupFile.refused(
                     "a member has not been upgraded yet, or the format level is held: see minidote status");
         }
+        checkRight("MINIDOTE.EXPORT", "NEXT");
         forEachPresent(entries -> {
             for (var entry : entries) {
                 checkCounter(entry, reachable);
