@@ -84,7 +84,9 @@ class ThreeContainersTest {
         Files.writeString(
                 folder.resolve("hosts"),
                 pods.stream()
-                        .map(pod -> "%s minidote-peers %s.minidote-peers\n".formatted(pod.host(), pod.name()))
+                        .map(pod ->
+                                "%s minidote-peers %s.minidote-peers\n"
+                                        .formatted(pod.host(), pod.name()))
                         .collect(Collectors.joining("", "127.0.0.1 localhost\n", "")));
         new Shell(folder)
                 .run(
@@ -208,7 +210,8 @@ class ThreeContainersTest {
                 });
         variables.replaceAll((_, value) -> value.replace(":7800", ":" + ports.get("peers")));
         // All connections come from 127.0.0.1.
-        variables.compute("MINIDOTE_PEER_ADVERTISE", (_, any) -> any.replace("0.0.0.0", pod.host()));
+        variables.compute(
+                "MINIDOTE_PEER_ADVERTISE", (_, any) -> any.replace("0.0.0.0", pod.host()));
         String memory = at(podSpec, "containers", 0, "resources", "limits", "memory");
         variables.put(
                 "MINIDOTE_JAVA_OPTS",
@@ -313,7 +316,9 @@ class ThreeContainersTest {
     }
 
     private Reply call(Pod pod, String... words) {
-        try (var client = RespConnection.open(pod.host(), ports.get("redis"), PATIENCE, Optional.of(tls), true)) {
+        try (var client =
+                RespConnection.open(
+                        pod.host(), ports.get("redis"), PATIENCE, Optional.of(tls), true)) {
             client.call("AUTH", PASSWORD);
             return client.call(words);
         } catch (IOException failed) {

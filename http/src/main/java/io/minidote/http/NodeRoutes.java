@@ -134,7 +134,12 @@ final class NodeRoutes {
                     Excerpt.of(call.json().toString()));
         }
         var body = Json.object();
-        body.put("said", run(call, Gate.ADMINISTER, words.valueStream().map(word -> word.stringValue()).toList()));
+        body.put(
+                "said",
+                run(
+                        call,
+                        Gate.ADMINISTER,
+                        words.valueStream().map(word -> word.stringValue()).toList()));
         return Reply.json(body);
     }
 

@@ -94,7 +94,8 @@ class OperatorRoutesTest {
         server.client(
                         "SET k v",
                         "ACL SETUSER only reset on nopass %s +%s"
-                                .formatted(command.equals("slowlog|get") ? "%R~*" : "%W~k", command),
+                                .formatted(
+                                        command.equals("slowlog|get") ? "%R~*" : "%W~k", command),
                         "ACL SETUSER without reset on nopass ~* +@all -" + command,
                         "ACL SETUSER reader on nopass %R~* +@all -@admin")
                 .close();

@@ -161,7 +161,8 @@ class RightsTest {
         increment("5", "shop:1");
         increment("5", "session:1");
         var clock = ClockText.print(server.inner().view().clock());
-        var scan = "{\"commands\": [[\"SELECT\", \"5\"], [\"MINIDOTE.AT\", \"%s\", \"KEYS\", \"*\"]]}";
+        var scan =
+                "{\"commands\": [[\"SELECT\", \"5\"], [\"MINIDOTE.AT\", \"%s\", \"KEYS\", \"*\"]]}";
 
         for (var request :
                 List.of(

@@ -122,7 +122,14 @@ class UserRightsTest {
             }
             listener.ask("SUBSCRIBE", "__keyspace@0__:session:{t}1");
             admin.ask(
-                    "ACL", "SETUSER", "bob", "on", "nopass", "~shop:*", "%W~session:*", "&*",
+                    "ACL",
+                    "SETUSER",
+                    "bob",
+                    "on",
+                    "nopass",
+                    "~shop:*",
+                    "%W~session:*",
+                    "&*",
                     "+@all");
             try (var bob = user("bob", door)) {
                 assertThat(bob.ask("RANDOMKEY")).isEqualTo("nil");

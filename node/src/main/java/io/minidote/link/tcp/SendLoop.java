@@ -37,7 +37,13 @@ final class SendLoop {
     void run() throws Exception {
         peer.sending.lockInterruptibly();
         try (var out =
-                new Transmitter(line, peer, self.line(), self.tls().isPresent(), introduction.isExtended(), isUplink)) {
+                new Transmitter(
+                        line,
+                        peer,
+                        self.line(),
+                        self.tls().isPresent(),
+                        introduction.isExtended(),
+                        isUplink)) {
             line.answers().count(peer.receivedWireBytes);
             peer.transmitter = out;
             peer.hasAnswered = true;

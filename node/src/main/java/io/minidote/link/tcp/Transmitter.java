@@ -84,7 +84,12 @@ final class Transmitter implements AutoCloseable {
     private Zstd.@Nullable Packer packer;
 
     Transmitter(
-            SendingEnd line, Peer peer, LineOptions options, boolean isEncrypted, boolean isExtended, boolean isQuiet) {
+            SendingEnd line,
+            Peer peer,
+            LineOptions options,
+            boolean isEncrypted,
+            boolean isExtended,
+            boolean isQuiet) {
         this.line = line;
         this.peer = peer;
         this.options = options;
@@ -201,7 +206,11 @@ final class Transmitter implements AutoCloseable {
         return switch (options.compression()) {
             case ON -> true;
             case OFF -> false;
-            case AUTO -> !isEncrypted && (options.maxRate().isLimited() || window.isDistant() || window.isSlow(now));
+            case AUTO ->
+                    !isEncrypted
+                            && (options.maxRate().isLimited()
+                                    || window.isDistant()
+                                    || window.isSlow(now));
         };
     }
 

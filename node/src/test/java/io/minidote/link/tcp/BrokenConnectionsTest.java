@@ -128,7 +128,9 @@ class BrokenConnectionsTest {
         var atC = new Recorder();
         var atD = new Recorder();
         try (var c = new JGroupsLink(LinkOptions.of(ofC, List.of(ofD)).secured(files), limited);
-                var d = new JGroupsLink(LinkOptions.of(ofD, List.of(ofC)).secured(files), limited)) {
+                var d =
+                        new JGroupsLink(
+                                LinkOptions.of(ofD, List.of(ofC)).secured(files), limited)) {
             c.start(atC);
             d.start(atD);
             within(() -> assertThat(atC.hints()).contains("+d"));

@@ -79,7 +79,9 @@ public final class Databases {
         var all = request.word(1).equals(EVERYTHING);
         var readable = request.readableKeys(context);
         return Answer.list(
-                keys(context.bucket(request.bucket()), all ? readable : readable.and(pattern::matches)),
+                keys(
+                        context.bucket(request.bucket()),
+                        all ? readable : readable.and(pattern::matches)),
                 Answer.Bulk::new);
     }
 

@@ -192,7 +192,9 @@ public final class ControlCommands {
                             "Administration, such as status --json, members, lost, leave, forget NAME.",
                             ConnectionStep.waiting(BlockingRequests::administer),
                             new Fact.OtherKeys(words ->
-                                    words.size() > 1 ? AdminAccess.keys(words.get(1).text()) : List.of()),
+                                    words.size() > 1
+                                            ? AdminAccess.keys(words.get(1).text())
+                                            : List.of()),
                             Trait.FOR_PROVISIONAL_LOGINS.when((_, request) ->
                                     request.size() > 1
                                             && LoginBarrier.allowsProvisionally(

@@ -53,7 +53,7 @@ public final class DiagnosticCommands {
                             "Returns the latest commands slower than slowlog-log-slower-than, "
                                     + "without their wait for the disk.",
                             DiagnosticCommands::slow,
- Fact.OtherKeys.ALL),
+                            Fact.OtherKeys.ALL),
                     admin(
                             "slowlog|len",
                             "Returns the number of entries, at most slowlog-max-len.",

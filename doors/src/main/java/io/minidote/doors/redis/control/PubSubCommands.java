@@ -85,7 +85,10 @@ public final class PubSubCommands {
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the channels that have subscribers.",
                             (connection, request) ->
-                                    channels(connection, request, all(connection).channels(Where.EVERYWHERE))),
+                                    channels(
+                                            connection,
+                                            request,
+                                            all(connection).channels(Where.EVERYWHERE))),
                     PUBSUB.talk(
                             "pubsub|numsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -102,7 +105,8 @@ public final class PubSubCommands {
                             "pubsub|shardchannels [pattern]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the SSUBSCRIBE channels that have subscribers.",
-                            (connection, request) -> channels(connection, request, all(connection).shards())),
+                            (connection, request) ->
+                                    channels(connection, request, all(connection).shards())),
                     PUBSUB.talk(
                             "pubsub|shardnumsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -165,8 +169,12 @@ public final class PubSubCommands {
         var glob = Glob.exact(pattern);
         var readable = request.readableKeys(connection.session().readContext());
         return new Answer.Many(
-                all.stream().filter(glob::matches)
-                .filter(channel -> KeyEvents.keyOf(channel).map(readable::test).orElse(true)).<Answer>map(Answer.Bulk::new).toList());
+                all.stream()
+                        .filter(glob::matches)
+                        .filter(channel ->
+                                KeyEvents.keyOf(channel).map(readable::test).orElse(true))
+                        .<Answer>map(Answer.Bulk::new)
+                        .toList());
     }
 
     /// @param stored the name of a channel in [Subscriptions]

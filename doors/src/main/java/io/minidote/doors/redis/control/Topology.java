@@ -265,7 +265,10 @@ public final class Topology {
                         .filter(key -> Slots.of(key) == slot.getAsLong());
         return lists
                 ? new Answer.Many(
-                        keys.filter(request.readableKeys(context)).limit(most.getAsLong()).<Answer>map(Answer.Bulk::new).toList())
+                        keys.filter(request.readableKeys(context))
+                                .limit(most.getAsLong())
+                                .<Answer>map(Answer.Bulk::new)
+                                .toList())
                 : Answer.number(keys.count());
     }
 
