@@ -85,7 +85,7 @@ class ImportSwitchTest extends ImportFixture {
     }
 
     @Test
-    void aNodeWhoseClockIsAheadGetsNoData() throws IOException {
+    void noDataMovesToOrFromANodeWhoseClockIsAhead() throws IOException {
         var source = source(Program.VALKEY);
         source.run("SET session 1 EX 3600");
         var network = closing(new Forwarder(node.port()));
@@ -95,7 +95,9 @@ class ImportSwitchTest extends ImportFixture {
         succeeds(Said.by("backup", "--at=" + node.port(), backup.toString()));
 
         fails(Said.by("import", at, source.url()), ExitCode.FAILED, "clock", "ahead");
-        fails(Said.by("restore", at, backup.toString()), ExitCode.FAILED, "clock", "ahead");
+        for (var command : List.of("restore", "backup", "export")) {
+            fails(Said.by(command, at, backup.toString()), ExitCode.FAILED, "clock", "ahead");
+        }
         assertThat(node.run("DBSIZE").number()).isZero();
 
         var _ = follow(source);
@@ -108,5 +110,22 @@ class ImportSwitchTest extends ImportFixture {
         fill(source, Program.VALKEY);
         source.run("ACL SETUSER default -function");
         fails(node.imports("--scan", source.url()), ExitCode.FAILED, "skipped", "FUNCTION DUMP");
+    }
+
+    @Test
+    void anUnfinishedCopyRefusesWritesThatItWouldOverwrite() throws IOException {
+        var source = source(Program.VALKEY);
+        source.run("SET key old");
+        var network = closing(new Forwarder(source.port()));
+        network.refusal = request -> request.contains("FUNCTION") ? "BUSY a script runs" : null;
+        var url = "redis://127.0.0.1:" + network.port();
+        assertThat(node.imports("--scan", url).exitCode()).isNotZero();
+
+        assertThat(node.connection().call("SET", "key", "new"))
+                .matches(it -> it.failsWith("READONLY"));
+
+        network.refusal = _ -> null;
+        succeeds(node.imports("--scan", url));
+        assertThat(node.run("SET key new GET").text()).isEqualTo("old");
     }
 }

@@ -779,7 +779,9 @@ public final class Replica {
         context.changed |=
                 context.state.stabilize(stable, context.delivered(), context.time.steady());
         var ahead = context.time.ofDay().plus(context.settings.maxDrift());
-        context.changed |= context.state.forgetAnswers(context.time.hybrid().last(), ahead);
+        context.changed |=
+                context.state.forgetAnswers(
+                        context.time.hybrid().last(), ahead, context.settings.memory().max());
         if (context.changed || expiryCollector.wantsView()) {
             context.changed = false;
             var view = context.view();

@@ -214,7 +214,7 @@ public final class WorkingState implements BaseState {
         return announced().move();
     }
 
-    /// Whether an import applies the commands of its source at this time.
+    /// Whether only an import may change keys at this time.
     public boolean isImporting(HybridTime now) {
         if (importsUntil < 0) {
             importsUntil = ExpiryHold.in(get(ExpiryHold.KEY)).map(ExpiryHold::until).orElse(0L);
@@ -584,7 +584,10 @@ public final class WorkingState implements BaseState {
 
     /// See [StateMerge#finish].
     OptionalLong continueWith(WorkingState result, View theirs, MemoryLimit memory) {
-        var together = answers.merge(theirs.answers()).atMost(window.kept(), ahead);
+        var together =
+                answers.merge(theirs.answers())
+                        .atMost(window.kept(), ahead)
+                        .within(2 * DedupWindow.bytes(memory.max()), ahead);
         var weight = result.objects.weight() + together.weight();
         if (weight > weight() && !memory.fits(weight)) {
             return OptionalLong.of(weight);
@@ -668,9 +671,9 @@ public final class WorkingState implements BaseState {
     /// The refusal of a new request id, if there is no room to remember it for the whole window.
     /// Ids from a clock that is ahead don't count, because they stay far longer.
     ///
-    /// @param memory the limit of the data, of which the ids may take a quarter
+    /// @param memory the limit of the data
     public Optional<Response.Busy> refusalOfId(HybridTime now, long memory) {
-        if (answers.size() < window.count() && answers.weight() < memory / 4) {
+        if (answers.size() < window.count() && answers.weight() < DedupWindow.bytes(memory)) {
             return Optional.empty();
         }
         var count =
@@ -687,7 +690,7 @@ public final class WorkingState implements BaseState {
                             "dedup.window.count",
                             why.formatted(count, seconds, "are the maximum")));
         }
-        return count > 0 && answers.weight() / answers.size() * count >= memory / 4
+        return count > 0 && answers.weight() / answers.size() * count >= DedupWindow.bytes(memory)
                 ? Optional.of(
                         new Response.Busy(
                                 "memory.max",
@@ -698,11 +701,14 @@ public final class WorkingState implements BaseState {
     /// Drops the replies to requests from before the window.
     ///
     /// @param ahead later times come from a wrong clock
+    /// @param memory the limit of the data. Peers with more memory accept more ids than fit here
     /// @return whether there were any
-    public boolean forgetAnswers(HybridTime now, Instant ahead) {
+    public boolean forgetAnswers(HybridTime now, Instant ahead, long memory) {
         this.ahead = ahead;
         var before = answers;
-        answers = answers.since(now.instant().minus(window.time()));
+        answers =
+                answers.since(now.instant().minus(window.time()))
+                        .within(2 * DedupWindow.bytes(memory), ahead);
         return answers != before;
     }
 

@@ -23,4 +23,11 @@ public record DedupWindow(Duration time, int count) {
     public int kept() {
         return Math.clamp(2L * count, 0, Integer.MAX_VALUE);
     }
+
+    /// The weight of ids from which new ones are refused: a quarter of the memory for the data, and
+    /// at least 1 MiB. Beyond twice that weight the oldest are dropped, as beyond [#kept]. Their
+    /// repetitions are refused as new ids until their time is over.
+    public static long bytes(long memory) {
+        return Math.max(memory / 4, 1 << 20);
+    }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 /// see it. Other clients don't.
 ///
 /// During the hold only the import changes keys: another write would alter the results of the
-/// source's commands, and the switch would revert it.
+/// source's commands, or be overwritten by its data.
 ///
 /// @param moment a time before all commands that are yet to come, in milliseconds since 1970
 /// @param until the end of the hold, so that an abandoned import does not keep memory for ever
@@ -29,9 +29,12 @@ public record ExpiryHold(long moment, long until) {
                             Bytes.of("hold"),
                             LastWriterWinsRegister.TYPE);
 
+    /// The moment of an import without commands, which needs no expired content.
+    public static final long ONLY_WRITES = Long.MAX_VALUE;
+
     public static final String READ_ONLY =
-            "an import applies the writes of another server, so clients can write only after"
-                    + " minidote import --switch; minidote import --abandon ends an interrupted import";
+            "an unfinished import could overwrite this write; clients can write after its end, or"
+                    + " after minidote import --switch or --abandon";
 
     private static final int BYTES = 2 * Long.BYTES;
 

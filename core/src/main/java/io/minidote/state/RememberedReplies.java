@@ -155,6 +155,15 @@ public record RememberedReplies(
         return left;
     }
 
+    /// The same for a maximum weight.
+    public RememberedReplies within(long weight, Instant ahead) {
+        var left = this;
+        while (left.weight() > weight && left.size() > 0) {
+            left = left.atMost(left.size() - 1, ahead);
+        }
+        return left;
+    }
+
     /// The answers since a time.
     public RememberedReplies since(Instant when) {
         var left = this;

@@ -350,18 +350,31 @@ class RequestsTest {
 
     @Test
     void idsLeaveMostOfTheMemoryToTheData() {
-        var cluster = Cluster.running("a");
+        var cluster = Cluster.running("a", "b");
         var a = cluster.machine("a");
-        cluster.memory.put("a", new MemoryLimit(100_000, 0));
+        var b = cluster.machine("b");
+        cluster.memory.put("a", new MemoryLimit(8 << 20, 0));
         a.restart();
+        cluster.settle();
         ask(a, "first");
+        var answer = "x".repeat(100_000);
         Response last = null;
-        for (var i = 0; i < 200; i++) {
-            last = a.update(VectorClock.EMPTY, once(RequestId.of("id " + i), "", increment(0)));
+        for (var i = 0; i < 30; i++) {
+            last = a.update(VectorClock.EMPTY, once(RequestId.of("a" + i), answer, increment(0)));
         }
-        assertThat(last.toString()).contains("Busy", "memory.max");
-        assertThat(a.view.answers().weight()).isBetween(20_000L, 26_000L);
+        assertThat(String.valueOf(last)).contains("Busy", "memory.max");
+        assertThat(a.view.answers().weight()).isBetween(2L << 20, (2L << 20) + 110_000);
         assertDoneOnce(a);
+
+        // A peer with more memory accepts more ids.
+        for (var i = 0; i < 100; i++) {
+            told(b.update(VectorClock.EMPTY, once(RequestId.of("b" + i), answer, increment(0))));
+            cluster.settle();
+        }
+        assertThat(a.view.clock()).isEqualTo(b.view.clock());
+        assertThat(a.view.answers().weight()).isLessThanOrEqualTo(4 << 20);
+        assertThat(ask(a, "again")).isInstanceOf(Response.Busy.class);
+        assertDoneOnce(b);
     }
 
     @Test

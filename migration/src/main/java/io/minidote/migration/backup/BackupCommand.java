@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.migration.load.ServerClock;
 import io.minidote.migration.load.Protection;
 import io.minidote.migration.load.UserList;
 import io.minidote.client.CommandFailed;
@@ -100,6 +101,7 @@ public final class BackupCommand implements Callable<Integer> {
             var protection = Protection.OPEN;
             var lists = new ArrayList<UserList>();
             for (var shard : shards.all()) {
+                ServerClock.requireNotAhead(shard.connection(), "the node" + shard.owner().place());
                 protection = Protection.STRONGER.apply(protection, Protection.of(shard.target()));
                 lists.add(users(shard, moment, users, err));
                 views.add(begin(shard, moment));

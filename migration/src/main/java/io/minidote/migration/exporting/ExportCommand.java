@@ -1,5 +1,6 @@
 package io.minidote.migration.exporting;
 
+import io.minidote.migration.load.ServerClock;
 import io.minidote.migration.load.Protection;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
@@ -105,6 +106,7 @@ public final class ExportCommand implements Callable<Integer> {
             write(file, OutputFile.isStandard(file) ? spec.commandLine().getErr() : out);
         } else if (file == null && follower != null) {
             try (var node = target.connect()) {
+                ServerClock.requireNotAhead(node, "the node");
                 if (!oneShard && Shards.isShard(node)) {
                     throw new CommandFailed(
                             ExitCode.FAILED,
@@ -139,6 +141,7 @@ public final class ExportCommand implements Callable<Integer> {
             var progress = new Progress(report, spec.commandLine().getErr());
             var joined = new JoinedRdb(output, server, report, progress);
             for (var shard : shards.all()) {
+                ServerClock.requireNotAhead(shard.connection(), "the node" + shard.owner().place());
                 joined.append(shard.connection());
             }
             if (joined.omitted > 0 && !allowsSkipped) {

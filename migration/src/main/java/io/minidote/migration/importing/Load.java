@@ -1,5 +1,6 @@
 package io.minidote.migration.importing;
 
+import io.minidote.state.ExpiryHold;
 import io.minidote.client.Reply;
 import io.minidote.migration.importing.Position.Phase;
 import io.minidote.migration.load.Progress;
@@ -209,7 +210,10 @@ final class Load implements Import {
     }
 
     private long hold() {
-        return holdsExpiries ? Arrays.stream(times).min().orElseThrow() : NO_HOLD;
+        if (holdsExpiries) {
+            return Arrays.stream(times).min().orElseThrow();
+        }
+        return existing == Existing.REPLACE ? NO_HOLD : ExpiryHold.ONLY_WRITES;
     }
 
     /// Shards without items get a transaction too, so that no position stays far behind.

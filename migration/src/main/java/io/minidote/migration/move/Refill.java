@@ -25,6 +25,8 @@ record Refill(Pair pair, Consumer<String> note) {
         var id = pair.id();
         var attempt =
                 Pair.claim(lagging, Pair.highest(pair.to()) + 1, id, new Deadline("", PATIENCE));
+        // A member that is merely behind gets the data from the others, which ends the attempt.
+        lagging.awaitAll(Phase.FILLING, attempt, id, new Deadline("", PATIENCE));
         var _ = pair.from().call(List.of(Member.MOVE, "DROP"));
         var carrier = new Carrier(pair, lagging, note);
         var copy = new Deadline("", COPY);

@@ -142,6 +142,7 @@ public final class Ingest {
             return "it runs at the replica " + replica;
         }
         return ExpiryHold.in(writing.read(ExpiryHold.KEY))
+                .filter(hold -> hold.moment() != ExpiryHold.ONLY_WRITES)
                 .filter(hold -> hold.until() <= writing.time().millis())
                 .map(_ -> "it was interrupted for more than a day")
                 .orElse("");
