@@ -1,5 +1,7 @@
 package io.minidote.sim;
 
+import io.minidote.sim.workload.Pile;
+import io.minidote.base.Bytes;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.mixed;
@@ -266,7 +268,17 @@ class BrokenReadsTest {
                                 }));
     }
 
-    private static Intent.Outcome expectingNothing(Intent.Outcome outcome) {
+    @Test
+void aClientDoesNotGetTheElementThatItHasTaken() {
+  checker("each served in turn").in(BrokenReplicas.script(Setup.Kind.ONLY_QUEUES)).within(10).notices(breaking(real -> new Broken(real) {
+     @Override
+     List<Action> actions(List<Action> actions) {
+        return actions.stream().map(it -> it instanceof Action.Reply(var to, Response.Updated(var clock, Bytes _)) ? new Action.Reply(to, new Response.Updated(clock, Pile.NOTHING)) : it).toList();
+     }
+  }));
+}
+
+private static Intent.Outcome expectingNothing(Intent.Outcome outcome) {
         return outcome
                         instanceof
                         Intent.Outcome.Expects(_, var atMost, var otherwise, var again, _, _, _)

@@ -33,7 +33,8 @@ public final class NoWaitExpires extends Checker {
             case Event.LackedRoom(var at) -> dropped.put(at, now);
             case Event.Adopted(var at, _) -> dropped.put(at, now);
 
-            case Event.WaitExpired wait ->
+            case Event.Waited wait -> check(true, "the %s has ended before its limit", wait.kind());
+case Event.WaitExpired wait ->
                     check(
                             excused(explain(wait)),
                             "the %s of %s has expired although all links and nodes were healthy: %s",
