@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.Partition;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
@@ -369,7 +370,7 @@ final class FaultInjector {
             return;
         }
         run.tally.add(Count.GIVEN_UP_EACH_OTHER);
-        var halves = Partition.inHalves(nodes, chance);
+        var halves = Partition.inHalves(nodes.stream().toList(), chance);
         var one = halves.groups().getFirst();
         var other = halves.groups().getLast();
         var away = chance.between(1_500_000, 4_000_000);

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.time.Pace;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.time.Pace;
 import java.util.stream.Collectors;
 import io.minidote.base.Capability;
 import io.minidote.clock.VectorClock;

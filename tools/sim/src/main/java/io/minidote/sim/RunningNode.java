@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.link.ComparisonTraffic;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;

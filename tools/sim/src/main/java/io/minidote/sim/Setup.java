@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.LargeKeyChanges;
 import io.minidote.sim.checker.WaitersAreServed;
 import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.checker.TransfersResume;

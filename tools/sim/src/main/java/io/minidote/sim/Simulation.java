@@ -1,5 +1,8 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.LargeKeyChanges;
+import io.minidote.sim.workload.FoldedTotals;
+import io.minidote.sim.time.Pace;
 import io.minidote.replica.Input;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -162,7 +165,10 @@ public final class Simulation {
 
     private UnaryOperator<Intent> changesOfFurtherKeys() {
         if (run.setup.hasLargeKeys()) {
-            return new LargeKeyChanges(run.tally, new Chance(options.seed() + 11).split())::before;
+            return new LargeKeyChanges(
+                            () -> run.tally.add(Count.TRACES_HIDDEN),
+                            new Chance(options.seed() + 11).split())
+                    ::before;
         }
         return run.has(Feature.DOCUMENT_CONFLICTS)
                 ? new BoardChanges(Feature.DOCUMENT_CONFLICTS.chance(options.seed()))::before

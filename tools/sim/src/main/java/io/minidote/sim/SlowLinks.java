@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.link.Line;
 import io.minidote.broadcast.Envelope;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
@@ -71,11 +72,12 @@ final class SlowLinks {
                 List.of(from, to),
                 _ ->
                         new Line(
-                                run,
+                                run.agenda,
                                 isSlow ? SPEEDS.getFirst() : speed,
                                 delayMicros,
                                 () -> hint.accept(to, new Input.Arriving(from)),
-                                () -> hint.accept(from, new Input.Lost(to))));
+                                () -> hint.accept(from, new Input.Lost(to)),
+                                () -> run.tally.add(Count.MESSAGE_RESUMED)));
     }
 
     private void disturbLater() {

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.time.Pace;
 import java.util.function.BooleanSupplier;
 import io.minidote.state.StrongFact;
 import io.minidote.base.Bytes;

@@ -269,16 +269,36 @@ class BrokenReadsTest {
     }
 
     @Test
-void aClientDoesNotGetTheElementThatItHasTaken() {
-  checker("each served in turn").in(BrokenReplicas.script(Setup.Kind.ONLY_QUEUES)).within(10).notices(breaking(real -> new Broken(real) {
-     @Override
-     List<Action> actions(List<Action> actions) {
-        return actions.stream().map(it -> it instanceof Action.Reply(var to, Response.Updated(var clock, Bytes _)) ? new Action.Reply(to, new Response.Updated(clock, Pile.NOTHING)) : it).toList();
-     }
-  }));
-}
+    void aClientDoesNotGetTheElementThatItHasTaken() {
+        checker("each served in turn")
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_QUEUES))
+                .within(10)
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return actions.stream()
+                                                .map(it ->
+                                                        it
+                                                                        instanceof
+                                                                        Action.Reply(
+                                                                                var to,
+                                                                                Response.Updated(
+                                                                                        var clock,
+                                                                                        Bytes _))
+                                                                ? new Action.Reply(
+                                                                        to,
+                                                                        new Response.Updated(
+                                                                                clock,
+                                                                                Pile.NOTHING))
+                                                                : it)
+                                                .toList();
+                                    }
+                                }));
+    }
 
-private static Intent.Outcome expectingNothing(Intent.Outcome outcome) {
+    private static Intent.Outcome expectingNothing(Intent.Outcome outcome) {
         return outcome
                         instanceof
                         Intent.Outcome.Expects(_, var atMost, var otherwise, var again, _, _, _)

@@ -55,7 +55,7 @@ class DrawnFeaturesTest {
         var tally = new Tally();
         tally.add(Count.STRONG_DECIDED, 7);
         tally.add(Count.EVICTED);
-        var pairs = new Pairs();
+        var pairs = new Campaign.Pairs();
         pairs.add(new SimulationResult(options, tally, Optional.empty(), 0, 0));
         var report = new StringBuilder();
         pairs.print(report);

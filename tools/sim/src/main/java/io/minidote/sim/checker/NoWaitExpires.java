@@ -34,7 +34,7 @@ public final class NoWaitExpires extends Checker {
             case Event.Adopted(var at, _) -> dropped.put(at, now);
 
             case Event.Waited wait -> check(true, "the %s has ended before its limit", wait.kind());
-case Event.WaitExpired wait ->
+            case Event.WaitExpired wait ->
                     check(
                             excused(explain(wait)),
                             "the %s of %s has expired although all links and nodes were healthy: %s",

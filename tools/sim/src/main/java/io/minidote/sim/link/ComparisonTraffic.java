@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.link;
 
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -19,8 +19,8 @@ import java.util.TreeMap;
 ///
 /// They are lost, repeated and delayed by a chance of their own, and arrive with steps that happen
 /// anyway. So comparisons that find nothing don't change the run of a seed.
-final class ComparisonTraffic {
-    static final ComparisonSettings SETTINGS =
+public final class ComparisonTraffic {
+    public static final ComparisonSettings SETTINGS =
             new ComparisonSettings(Duration.ofMillis(200), 32 << 10, 1 << 20, 0);
 
     private final Agenda agenda;
@@ -29,18 +29,18 @@ final class ComparisonTraffic {
     /// By the time of their arrival.
     private final TreeMap<Long, List<Input>> coming = new TreeMap<>();
 
-    ComparisonTraffic(Agenda agenda, Chance chance) {
+    public ComparisonTraffic(Agenda agenda, Chance chance) {
         this.agenda = agenda;
         this.chance = chance;
     }
 
-    static boolean includes(Action action) {
+    public static boolean includes(Action action) {
         return action instanceof Action.Hash
                 || action instanceof Action.Send(_, var envelope)
                         && envelope.message() instanceof PeerMessage.Compare;
     }
 
-    void carry(Envelope envelope) {
+    public void carry(Envelope envelope) {
         var received =
                 new Input.Received(
                         ((Decoded.Value<Envelope>) PeerCodec.read(PeerCodec.write(envelope)))
@@ -53,7 +53,7 @@ final class ComparisonTraffic {
         }
     }
 
-    void run(HashJob job) {
+    public void run(HashJob job) {
         add(chance.between(0, chance.percent(2) ? 300_000 : 1_000), new Input.Hashed(job.run()));
     }
 
@@ -62,7 +62,7 @@ final class ComparisonTraffic {
     }
 
     /// Moves the inputs that have arrived to those of a step.
-    void deliver(List<Input> inputs) {
+    public void deliver(List<Input> inputs) {
         var arrived = coming.headMap(agenda.micros(), true);
         arrived.values().forEach(inputs::addAll);
         arrived.clear();

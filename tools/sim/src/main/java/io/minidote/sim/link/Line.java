@@ -1,5 +1,6 @@
-package io.minidote.sim;
+package io.minidote.sim.link;
 
+import io.minidote.sim.time.Agenda;
 import io.minidote.broadcast.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,8 +11,8 @@ import java.util.Deque;
 ///
 /// Simulated replicas have small limits and short intervals. So a byte of bulk data stands for
 /// [#BYTES] real ones, and a real second takes [#SECOND_MICROS].
-final class Line {
-    static final long SECOND_MICROS = 150_000;
+public final class Line {
+    public static final long SECOND_MICROS = 150_000;
     private static final int BYTES = 256;
 
     /// Both in real bytes.
@@ -33,7 +34,8 @@ final class Line {
         }
     }
 
-    private final Run run;
+    private final Agenda agenda;
+    private final Runnable onResume;
     private final long delayMicros;
     private final Runnable onPiece;
     private final Runnable onLoss;
@@ -48,15 +50,23 @@ final class Line {
     private boolean hasRefused;
 
     /// In Mbit/s.
-    double speed;
+    public double speed;
 
     /// The time before which nothing more leaves.
-    long stalledUntil;
+    public long stalledUntil;
 
     /// @param onPiece runs when a piece of an incomplete message arrives
     /// @param onLoss runs when a queue that was full has drained
-    Line(Run run, double speed, long delayMicros, Runnable onPiece, Runnable onLoss) {
-        this.run = run;
+    /// @param onResume runs when a broken connection keeps a begun message
+    public Line(
+            Agenda agenda,
+            double speed,
+            long delayMicros,
+            Runnable onPiece,
+            Runnable onLoss,
+            Runnable onResume) {
+        this.agenda = agenda;
+        this.onResume = onResume;
         this.speed = speed;
         this.delayMicros = delayMicros;
         this.onPiece = onPiece;
@@ -64,7 +74,7 @@ final class Line {
     }
 
     /// @return false if the queue has no room
-    boolean offer(PeerMessage message, int length, Runnable arrive, Runnable drop) {
+    public boolean offer(PeerMessage message, int length, Runnable arrive, Runnable drop) {
         var bytes = hasData(message) ? (long) length * BYTES : length;
         if (!isBulk(message)) {
             urgent.add(new Queued(bytes, arrive, drop));
@@ -84,9 +94,9 @@ final class Line {
     /// Ends the connection, and drops all messages but a begun one. The next one opens later.
     ///
     /// @return whether there was a backlog of bulk data
-    boolean breakFor(long micros) {
-        stalledUntil = Math.max(stalledUntil, run.agenda.micros() + micros);
-        var hadBacklog = !bulk.isEmpty() || bulkArrival >= run.agenda.micros();
+    public boolean breakFor(long micros) {
+        stalledUntil = Math.max(stalledUntil, agenda.micros() + micros);
+        var hadBacklog = !bulk.isEmpty() || bulkArrival >= agenda.micros();
         urgent.forEach(message -> message.drop.run());
         urgent.clear();
         while (!bulk.isEmpty() && bulk.getLast().left == bulk.getLast().bytes) {
@@ -94,7 +104,7 @@ final class Line {
             bulk.removeLast().drop.run();
         }
         if (!bulk.isEmpty()) {
-            run.tally.add(Count.MESSAGE_RESUMED);
+            onResume.run();
         }
         return hadBacklog;
     }
@@ -123,8 +133,8 @@ final class Line {
             }
             return;
         }
-        if (run.agenda.micros() < stalledUntil) {
-            run.agenda.in(stalledUntil - run.agenda.micros(), this::sendPiece);
+        if (agenda.micros() < stalledUntil) {
+            agenda.in(stalledUntil - agenda.micros(), this::sendPiece);
             return;
         }
         var first = lane.element();
@@ -132,8 +142,8 @@ final class Line {
         first.left -= bytes;
         bulkBytes -= lane == bulk ? bytes : 0;
         var micros = (long) (bytes * 8 / speed * SECOND_MICROS / 1e6);
-        bulkArrival = lane == bulk ? run.agenda.micros() + micros + delayMicros : bulkArrival;
-        run.agenda.in(micros + delayMicros, first.left == 0 ? lane.remove().arrive : onPiece);
-        run.agenda.in(micros, this::sendPiece);
+        bulkArrival = lane == bulk ? agenda.micros() + micros + delayMicros : bulkArrival;
+        agenda.in(micros + delayMicros, first.left == 0 ? lane.remove().arrive : onPiece);
+        agenda.in(micros, this::sendPiece);
     }
 }

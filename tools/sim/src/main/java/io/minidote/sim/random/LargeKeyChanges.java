@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.random;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Field;
@@ -9,13 +9,12 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.entries.HiddenTraces;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
-import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Fills and resets a sorted set and a hash that are large enough for [HiddenTraces]. The
 /// [Workload] changes them, too.
-final class LargeKeyChanges {
+public final class LargeKeyChanges {
 
     private static final Key<ScoredSet, ScoredSet.Operation, ScoredSet.Effect> SCORES =
             new Key<>(Bytes.of("0"), Bytes.of("x"), ScoredSet.TYPE);
@@ -25,17 +24,17 @@ final class LargeKeyChanges {
 
     private static final int MANY = HiddenTraces.FROM + 50;
 
-    private final Tally tally;
+    private final Runnable onHiddenTraces;
     private final Chance chance;
     private int fills = 3;
 
-    LargeKeyChanges(Tally tally, Chance chance) {
-        this.tally = tally;
+    public LargeKeyChanges(Runnable onHiddenTraces, Chance chance) {
+        this.onHiddenTraces = onHiddenTraces;
         this.chance = chance;
     }
 
     /// Changes both keys before another intent.
-    Intent before(Intent last) {
+    public Intent before(Intent last) {
         return writing ->
                 Change.all(changes(writing.read(HASH))).on(writing)
                                 instanceof Intent.Outcome.Refused refused
@@ -45,7 +44,7 @@ final class LargeKeyChanges {
 
     private List<Change<?, ?, ?>> changes(RecursiveResetMap hash) {
         if (hash.hiddenTraces() > 0) {
-            tally.add(Count.TRACES_HIDDEN);
+            onHiddenTraces.run();
         }
         var isFull = hash.size() > HiddenTraces.FROM;
         if (isFull && chance.percent(30)) {

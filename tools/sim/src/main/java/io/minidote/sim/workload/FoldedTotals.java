@@ -1,16 +1,16 @@
-package io.minidote.sim;
+package io.minidote.sim.workload;
 
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.StringValue;
 import io.minidote.state.View;
 
 /// Tells whether a run has folded totals of retired replicas.
-final class FoldedTotals {
+public final class FoldedTotals {
 
     private FoldedTotals() {}
 
     /// Looks only at counters and strings outside maps.
-    static boolean areIn(View view) {
+    public static boolean areIn(View view) {
         for (var bucket : view.objects().buckets()) {
             for (var object : view.objects().entries(bucket)) {
                 Object state = object.state();

@@ -1,6 +1,5 @@
-package io.minidote.sim;
+package io.minidote.sim.random;
 
-import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,33 +7,33 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 
 /// Nodes in groups that hear only each other: 1|2, 2|2, 2|2|1, and so on.
-record Partition(List<List<SimulatedNode>> groups) {
+public record Partition<T>(List<List<T>> groups) {
 
-    Partition {
+    public Partition {
         groups = List.copyOf(groups);
     }
 
     /// Random groups of at most two nodes.
-    static Partition of(List<SimulatedNode> nodes, Chance chance) {
+    public static <T> Partition<T> of(List<T> nodes, Chance chance) {
         var all = new ArrayList<>(nodes);
         Collections.shuffle(all, new SplittableRandom(chance.seed()));
-        var groups = new ArrayList<List<SimulatedNode>>();
+        var groups = new ArrayList<List<T>>();
         for (var i = 0; i < all.size(); i += 2) {
             groups.add(List.copyOf(all.subList(i, Math.min(i + 2, all.size()))));
         }
-        return new Partition(groups);
+        return new Partition<>(groups);
     }
 
     /// Two groups. The first has half of the nodes, or one less.
-    static Partition inHalves(Nodes nodes, Chance chance) {
-        var all = new ArrayList<>(nodes.stream().toList());
+    public static <T> Partition<T> inHalves(List<T> nodes, Chance chance) {
+        var all = new ArrayList<>(nodes);
         Collections.shuffle(all, new SplittableRandom(chance.seed()));
         var half = all.size() / 2;
-        return new Partition(List.of(all.subList(0, half), all.subList(half, all.size())));
+        return new Partition<>(List.of(all.subList(0, half), all.subList(half, all.size())));
     }
 
     /// Calls `action` with every two nodes of different groups, in both orders.
-    void forEachCut(BiConsumer<SimulatedNode, SimulatedNode> action) {
+    public void forEachCut(BiConsumer<T, T> action) {
         for (var one : groups) {
             for (var other : groups) {
                 if (one != other) {
@@ -46,7 +45,7 @@ record Partition(List<List<SimulatedNode>> groups) {
 
     /// Connects one pair of nodes of each two neighbouring groups, in both orders: enough for all
     /// nodes to receive everything through others.
-    void forEachBridge(BiConsumer<SimulatedNode, SimulatedNode> action) {
+    public void forEachBridge(BiConsumer<T, T> action) {
         for (var i = 1; i < groups.size(); i++) {
             var one = groups.get(i - 1).getLast();
             var other = groups.get(i).getFirst();

@@ -1,12 +1,10 @@
-package io.minidote.sim;
+package io.minidote.sim.time;
 
-import io.minidote.sim.checker.PromiseBroken;
-import io.minidote.sim.time.Agenda;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /// Runs and counts the events of an [Agenda]. Each wait has a limit in virtual time.
-final class Pace {
+public final class Pace {
 
     /// Maximum number of events at one virtual moment.
     private static final int EVENTS_AT_ONCE = 200_000;
@@ -18,27 +16,26 @@ final class Pace {
     private final AtomicLong events = new AtomicLong();
     private int eventsAtOnce;
 
-    Pace(Agenda agenda) {
+    public Pace(Agenda agenda) {
         this.agenda = agenda;
     }
 
     /// The number of events so far. Any thread may ask.
-    long events() {
+    public long events() {
         return events.get();
     }
 
-    void next() {
+    public void next() {
         var before = agenda.micros();
         events.incrementAndGet();
         agenda.next();
         eventsAtOnce = agenda.micros() == before ? eventsAtOnce + 1 : 0;
         if (eventsAtOnce == EVENTS_AT_ONCE) {
-            throw new PromiseBroken(
-                    SimulationResult.RUN_ENDS, "the time stands still at %d µs".formatted(before));
+            throw new IllegalStateException("the time stands still at %d µs".formatted(before));
         }
     }
 
-    void runFor(long micros) {
+    public void runFor(long micros) {
         var until = agenda.micros() + micros;
         while (agenda.micros() < until) {
             next();
@@ -46,7 +43,7 @@ final class Pace {
     }
 
     /// @return false if the condition does not hold after `micros`
-    boolean runUntil(BooleanSupplier condition, long micros) {
+    public boolean runUntil(BooleanSupplier condition, long micros) {
         var until = agenda.micros() + micros;
         while (!condition.getAsBoolean()) {
             if (agenda.micros() >= until) {
