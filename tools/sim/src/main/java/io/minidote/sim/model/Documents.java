@@ -16,7 +16,7 @@ import java.util.Objects;
 /// The meaning of a JSON document.
 ///
 /// After an update that has seen all others, it is the document that its client saw, changed as at
-/// one server.
+/// one server. Otherwise it is a [DocumentTree].
 final class Documents {
 
     private Documents() {}
@@ -27,11 +27,13 @@ final class Documents {
             return Expected.exactly(Bytes.EMPTY, false);
         }
         var last = history.updates().getLast();
-        if (last.after() instanceof Bytes text
-                && history.where(other -> !last.saw(other)).updates().size() == 1) {
+        var own = history.where(it -> it.sharesCommit(last) && it.after() != null).updates();
+        if (!own.isEmpty()
+                && own.getLast().after() instanceof Bytes text
+                && history.stream().allMatch(other -> last.commit().saw(other.commit()))) {
             return Expected.exactly(text, text.length() > 0);
         }
-        return new Expected("any document", _ -> true, false, true, false);
+        return DocumentTree.of(history);
     }
 
     /// A document as maps, lists and the texts of other values; null if there is none.
@@ -39,7 +41,7 @@ final class Documents {
         return text.length() == 0 ? null : tree(JsonText.of(text.text()).value());
     }
 
-    private static Object tree(JsonValue value) {
+    static Object tree(JsonValue value) {
         var members = new LinkedHashMap<Bytes, Object>();
         var elements = new ArrayList<Object>();
         for (var each = value.children(); each.next(); ) {

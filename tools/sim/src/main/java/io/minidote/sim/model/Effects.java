@@ -1,5 +1,8 @@
 package io.minidote.sim.model;
 
+import io.minidote.clock.Dot;
+import io.minidote.transaction.Effect;
+
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.base.Bytes;
 import java.util.function.Consumer;
@@ -25,7 +28,7 @@ import io.minidote.crdt.StringValue;
 import java.util.TreeMap;
 
 /// Reads logged effects as operations. The model needs that where no client has chosen them: for
-/// reissues, evictions and expiries, and for the form of a life.
+/// reissues, evictions and expiries, for the form of a life, and for the elements of a document.
 final class Effects {
 
     /// Receives the operations on objects that are no maps.
@@ -35,7 +38,24 @@ final class Effects {
 
     private Effects() {}
 
-    static void read(Place place, DataType<?, ?, ?> type, @Nullable Object effect, Sink sink) {
+    /// @param first the first dot of its transaction
+    static void read(Place key, Effect<?, ?, ?> logged, Dot first, Sink sink) {
+        var dot = first.plus(logged.offset());
+        read(
+                key,
+                logged.key().type(),
+                logged.effect(),
+                (place, type, operation) ->
+                        sink.accept(
+                                place,
+                                type,
+                                operation instanceof JsonEffect json
+                                        ? new DocumentTree.Logged(dot, json)
+                                        : operation));
+    }
+
+    private static void read(
+            Place place, DataType<?, ?, ?> type, @Nullable Object effect, Sink sink) {
         Consumer<Field.Effect<?, ?, ?>> inField =
                 inner ->
                         read(

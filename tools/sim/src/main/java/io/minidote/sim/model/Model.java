@@ -172,8 +172,8 @@ public final class Model {
         var reader = new Reader(commit.past, Reader.BEFORE_ALL);
         Effects.read(
                 key(Location.of(effect.key())),
-                effect.key().type(),
-                effect.effect(),
+                effect,
+                commit.first,
                 (place, type, operation) -> {
                     if (isUnasked && type != BoundedCounter.TYPE) {
                         removals.judge(commit, place, type);

@@ -1,5 +1,7 @@
 package io.minidote.sim.model;
 
+import java.util.List;
+
 import java.util.stream.Stream;
 
 import io.minidote.transaction.Transaction;
@@ -112,7 +114,9 @@ record Reissues(Commits commits) {
 
     private void compare(Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
         var healed = healed(reissue, late);
-        if (type == Deletions.TYPE || hasStatedConflict(place, type, late, healed)) {
+        if (type == Deletions.TYPE
+                || restsOnMissing(place, type, reissue)
+                || hasStatedConflict(place, type, late, healed)) {
             return;
         }
         var expected = value(healed, place, type);
@@ -144,6 +148,19 @@ record Reissues(Commits commits) {
                     .toList();
         }
         return type == JsonDocument.TYPE ? "" : reader.value(place, type).value();
+    }
+
+    /// Whether the original had seen a change of the object that is not reissued. A log has only
+    /// what an operation has changed after that: not a second add of an element, or a second reset.
+    private static boolean restsOnMissing(Place place, DataType<?, ?, ?> type, Commit reissue) {
+        return Stream.of(
+                        place.updates(type),
+                        place.updates(Deletions.TYPE),
+                        place.key().updates(Deletions.TYPE))
+                .flatMap(List::stream)
+                .map(Update::commit)
+                .filter(reissue.original::saw)
+                .anyMatch(seen -> seen.original.issues.stream().noneMatch(reissue::saw));
     }
 
     private boolean hasStatedConflict(

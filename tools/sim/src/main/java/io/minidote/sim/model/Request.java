@@ -1,5 +1,7 @@
 package io.minidote.sim.model;
 
+import io.minidote.crdt.JsonDocument;
+
 import java.util.BitSet;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.DataType;
@@ -63,7 +65,7 @@ final class Request {
                 isKnown &= add(step);
             }
         }
-        addLives(logged);
+        addLogged(logged);
         given.forEach(place -> removals.extended(commit, place));
         if (!isKnown) {
             ends.remove(key);
@@ -295,19 +297,24 @@ final class Request {
 
     // --- lives
 
-    private void addLives(List<Effect<?, ?, ?>> logged) {
+    /// Adds the lives, and the effects on documents.
+    private void addLogged(List<Effect<?, ?, ?>> logged) {
         var lives = new LinkedHashMap<Place, Object>();
         for (var effect : logged) {
-            if (effect.key().type() == Expiry.TYPE || Fields.isMap(effect.key().type())) {
+            if (effect.key().type() == Expiry.TYPE
+                    || effect.key().type() == JsonDocument.TYPE
+                    || Fields.isMap(effect.key().type())) {
                 Effects.read(
                         key,
-                        effect.key().type(),
-                        effect.effect(),
+                        effect,
+                        commit.first,
                         (place, type, operation) -> {
                             if (type == Expiry.TYPE) {
                                 lives.put(place, operation);
                             } else if (type == Deletions.TYPE) {
                                 lives.remove(place);
+                            } else if (type == JsonDocument.TYPE) {
+                                place.add(type, commit.update(operation, null));
                             }
                         });
             }
