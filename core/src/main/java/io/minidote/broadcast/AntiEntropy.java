@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -735,5 +736,13 @@ public final class AntiEntropy {
     private List<Portion> portions(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
         return Portion.of(
                 frames, limits.messageBytes(), counter -> out.runAt(peer.id, origin, counter));
+    }
+
+    /// Checks the sums that limit memory and windows, and the list of the feeds.
+    public void audit() {
+        var all = peers.values().stream().flatMap(peer -> peer.feeds.values().stream()).toList();
+        Invariant.check(feeds == null || feeds.equals(all), "the list of the feeds is out of date");
+        all.forEach(PeerFeed::audit);
+        tails.audit();
     }
 }

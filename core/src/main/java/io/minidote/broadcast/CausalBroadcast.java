@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import java.util.HashSet;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.clock.Dot;
@@ -416,6 +417,12 @@ public final class CausalBroadcast<P> {
                 continue;
             }
             var next = queue.remove();
+            Invariant.check(
+                    next.tagged().first().counter() == delivered.get(origin) + 1
+                            && delivered.covers(next.tagged().after()),
+                    "%s is ready, but only %s was delivered",
+                    next.tagged(),
+                    delivered);
             waitingBytes -= next.frame().weight();
             if (queue.isEmpty()) {
                 queues.remove(origin);
@@ -463,5 +470,46 @@ public final class CausalBroadcast<P> {
         lacking.computeIfAbsent(replica, _ -> new TreeMap<>())
                 .computeIfAbsent(lacks.get(replica), _ -> new ArrayList<>(1))
                 .add(origin);
+    }
+
+    /// Checks the queues and their index. A transaction that no index names would wait for ever.
+    public void audit() {
+        var indexed = new HashSet<>(ready); // never iterated
+        lacking.values().forEach(of -> of.values().forEach(indexed::addAll));
+        var bytes = 0L;
+        for (var origin : taken().replicas()) {
+            var last = head(origin).counter();
+            Invariant.check(
+                    last == delivered.get(origin),
+                    "the head of %s is at %s, but %s was delivered",
+                    origin,
+                    last,
+                    delivered);
+            if (waits(origin)) {
+                Invariant.check(
+                        indexed.contains(origin), "no delivery would wake the queue of %s", origin);
+                for (var each : queue(origin)) {
+                    Invariant.check(
+                            each.frame().first().counter() == last + 1,
+                            "%s waits behind %s",
+                            each.frame().first(),
+                            last);
+                    last = each.frame().last();
+                    bytes += each.frame().weight();
+                }
+            }
+            Invariant.check(
+                    last == taken(origin),
+                    "the tail of %s is at %s, but its queue ends at %s",
+                    origin,
+                    taken(origin),
+                    last);
+        }
+        Invariant.check(
+                bytes == waitingBytes && bytes <= limit,
+                "%s bytes wait, but %s are recorded, and %s allowed",
+                bytes,
+                waitingBytes,
+                limit);
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -86,5 +87,28 @@ final class PeerFeed {
                 ((double) inFlightBytes
                         / Math.max(1, sent - acknowledged)
                         * Math.max(0, available - sent));
+    }
+
+    /// Bytes that are wrongly recorded as in flight would close the window for ever.
+    void audit() {
+        var bytes = 0L;
+        var last = 0L;
+        for (var each : inFlight) {
+            Invariant.check(
+                    last < each.last() && each.last() <= sent,
+                    "%s:%s is in flight after %s, and %s was sent last",
+                    origin,
+                    each.last(),
+                    last,
+                    sent);
+            last = each.last();
+            bytes += each.bytes();
+        }
+        Invariant.check(
+                bytes == inFlightBytes,
+                "%s bytes of %s are in flight, but %s are recorded",
+                bytes,
+                origin,
+                inFlightBytes);
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Invariant;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -327,5 +328,32 @@ public final class Stability {
             }
         }
         return true;
+    }
+
+    /// Checks the result of the shortcuts in [#compare]. Metadata of stable events is dropped, so
+    /// all of them must be here.
+    public void audit(VectorClock delivered) {
+        Invariant.check(
+                delivered.covers(stable),
+                "%s is stable, but only %s was delivered",
+                stable,
+                delivered);
+        for (var member : compared) {
+            var clock = of(member).clock();
+            Invariant.check(
+                    delivered.covers(clock),
+                    "the report %s of %s counts, but only %s was delivered",
+                    clock,
+                    member,
+                    delivered);
+        }
+        if (!hasProgress && !compared.isEmpty()) {
+            var common = VectorClock.meet(compared.stream().map(this::counted).toList());
+            Invariant.check(
+                    stable.covers(common),
+                    "all floors cover %s, but only %s is stable",
+                    common,
+                    stable);
+        }
     }
 }

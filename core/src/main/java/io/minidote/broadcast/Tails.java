@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import java.util.Collections;
 import java.util.Comparator;
@@ -69,5 +70,14 @@ final class Tails {
                 return;
             }
         }
+    }
+
+    void audit() {
+        var sum =
+                tails.values().stream()
+                        .flatMap(tail -> tail.frames.values().stream())
+                        .mapToLong(OwnFrame::weight)
+                        .sum();
+        Invariant.check(sum == bytes, "the tails have %s bytes, but %s are recorded", sum, bytes);
     }
 }

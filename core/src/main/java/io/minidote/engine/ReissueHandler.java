@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -181,6 +182,13 @@ final class ReissueHandler {
             return new NotNow(refusal);
         }
         var last = first.plus(update.dots() - 1L);
+        // Otherwise later updates would name other events, or this one would be reissued again.
+        Invariant.check(
+                context.nextDot().counter() == last.counter() + 1
+                        && context.membership().hasReissued(original),
+                "the reissue of %s does not end at %s",
+                original,
+                last);
         request.dots().add(new ReissuedDots.Span(original, last, update.dots()));
         evictor.afterPeers();
         return null;

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.membership.MembershipAudit;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
@@ -551,6 +552,12 @@ public final class Replica {
     public void audit() {
         if (!mergeHandler.hasHandedOver()) {
             StateAudit.check(context.state, context.delivered());
+            MembershipAudit.check(context.membership(), context.delivered());
+            context.broadcast.audit();
+            context.stability.audit(context.delivered());
+            context.antiEntropy().audit();
+            context.donor.audit();
+            context.stateFetcher.audit();
         }
     }
 

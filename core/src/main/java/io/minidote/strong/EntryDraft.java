@@ -1,5 +1,6 @@
 package io.minidote.strong;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.broadcast.Frame;
@@ -282,6 +283,11 @@ final class EntryDraft {
             return;
         }
         var before = CallProgress.of(host.state(), group, asker);
+        Invariant.check(
+                given.first() > before.doneOf(given.process()),
+                "a call of %s would run again after %s",
+                asker,
+                before);
         var since = before.process() == given.process() ? before.since() : after.get(group) + 1;
         var progress =
                 new CallProgress(

@@ -1,5 +1,6 @@
 package io.minidote.strong;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
@@ -109,6 +110,10 @@ final class Leader {
     }
 
     private void begin(GroupEntry next) {
+        Invariant.check(
+                entry == null && next.base() == counter(),
+                "an entry of %s would not follow the last one",
+                quorum.group);
         collected = List.of();
         entry = next;
         mayYield = false;

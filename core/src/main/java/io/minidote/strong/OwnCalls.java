@@ -1,5 +1,6 @@
 package io.minidote.strong;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -135,6 +136,11 @@ final class OwnCalls {
             if (!draft.dependsOn(call.after)) {
                 break;
             }
+            // The answers have only the first number.
+            Invariant.check(
+                    call.number == calls.firstKey() + results.size(),
+                    "the open calls in %s have a gap",
+                    group);
             var intent = call.command.isPresent() ? host.intent(call.command.get()) : call.intent;
             var result = draft.run(intent == null ? UNREADABLE : intent, call.number, postponed);
             if (result == null) {
@@ -177,6 +183,10 @@ final class OwnCalls {
                 flush(commands, leader);
                 bytes = 0;
             }
+            Invariant.check(
+                    commands.isEmpty() || call.number == sent + 1,
+                    "a message would skip a call in %s",
+                    group);
             commands.add(call.command);
             bytes += length;
             call.isOut |= call.command.isPresent();

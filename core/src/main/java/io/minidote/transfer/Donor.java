@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ExchangeLimits;
@@ -305,7 +306,8 @@ public final class Donor {
             nextNumber += nextNumber == 0 ? 1 : 0; // 0 requests a new transfer
             var meter = new TransferMeter(limits, now);
             var transfer = new Transfer(nextNumber++, by, saved.view().clock(), meter, now);
-            transfers.put(by, transfer);
+            var earlier = transfers.put(by, transfer);
+            Invariant.check(earlier == null, "%s would receive two states at once", by);
             keptLog.begin(by, saved);
             context.note("sending the state to " + by);
             context.hold(new Action.WriteState(transfer.number, saved));
@@ -349,6 +351,10 @@ public final class Donor {
         var end = read.offset();
         transfer.lastMark = transit.mark();
         for (var chunk : read.chunks()) {
+            Invariant.check(
+                    transfer.next != transfer.length,
+                    "a chunk follows the end of the state for %s",
+                    transfer.to);
             context.send(
                     transfer.to.name(),
                     new PeerMessage.State(transfer.number, transfer.next, chunk));
@@ -435,5 +441,28 @@ public final class Donor {
     private void end(Transfer transfer) {
         transfers.remove(transfer.to);
         context.hold(new Action.EndState(transfer.number));
+    }
+
+    /// Checks the windows of the transfers.
+    public void audit() {
+        for (var it : transfers.values()) {
+            Invariant.check(
+                    it.asked <= it.next
+                            && it.next <= it.reached
+                            && (it.length < 0 || it.reached == it.length),
+                    "%s has asked for chunk %s; %s is next, %s were read, and the state has %s",
+                    it.to,
+                    it.asked,
+                    it.next,
+                    it.reached,
+                    it.length);
+            Invariant.check(
+                    it.inFlight.size() == it.next - it.asked && it.inFlight.size() <= widestWindow,
+                    "the chunks %s are on their way to %s, instead of %s up to %s",
+                    it.inFlight.keySet(),
+                    it.to,
+                    it.asked,
+                    it.next);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
@@ -230,6 +231,7 @@ public final class StateFetcher {
     }
 
     private Fetch attempt(ReplicaId donor) {
+        Invariant.check(current == null, "the state of %s would be fetched beside another", donor);
         attemptBegan = now;
         current = new Fetch(++attempts, donor, new TransferMeter(limits, now), now);
         return current;
@@ -378,6 +380,10 @@ public final class StateFetcher {
         }
         fetch.ahead.put(state.index(), state.chunk());
         while (fetch.ahead.containsKey(fetch.next)) {
+            Invariant.check(
+                    fetch.hasFile && fetch.ahead.firstKey() == fetch.next,
+                    "a chunk of %s has no place in the file",
+                    from);
             var chunk = fetch.ahead.pollFirstEntry().getValue();
             fetch.unitBytes =
                     chunk.end() == StateChunk.End.NOTHING
@@ -642,5 +648,21 @@ public final class StateFetcher {
         context.note(
                 "the transfer from %s continues at %s"
                         .formatted(fetch.donor, Status.Transfer.size(fetch.meter.bytes())));
+    }
+
+    /// Checks that the file has no more chunks than have arrived, and that few wait for it.
+    public void audit() {
+        var it = current;
+        if (it != null && it.step == Step.RECEIVING) {
+            Invariant.check(
+                    it.stored <= it.next
+                            && it.next - it.stored <= MOST_UNSTORED
+                            && it.ahead.size() < 2 * Donor.WINDOW,
+                    "%s chunks of %s have arrived, %s are stored, and %s are early",
+                    it.next,
+                    it.donor,
+                    it.stored,
+                    it.ahead.size());
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.reissue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.minidote.membership.Membership;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -48,12 +49,18 @@ final class OriginReissue implements Closeable {
     private static final String COMMAND =
             "it is a command of an operator; give it again if it is still needed";
 
+    private static final String TORN = "an earlier entry lists only a part of it";
+
     /// The keys that such commands change. All other reserved keys describe the forgotten replica.
     private static final List<Key<?, ?, ?>> OF_COMMANDS =
             List.of(Move.KEY, Bans.KEY, LevelHold.KEY, StrongKeys.KEY);
 
     private final ReplicaId origin;
     private final ArchiveNotes notes;
+
+    /// The membership before this attempt has reissued anything of the origin.
+    private final Membership membership;
+
     private final CommonPast.Bounds common;
     private final Optional<Divergence> divergence;
 
@@ -98,7 +105,8 @@ final class OriginReissue implements Closeable {
         this.origin = origin;
         this.notes = notes;
         this.dots = dots;
-        var retired = requireNonNull(view.membership().retired().get(origin)).at();
+        membership = view.membership();
+        var retired = requireNonNull(membership.retired().get(origin)).at();
         var fork = lineage.divergence(origin);
         common =
                 fork.isEmpty()
@@ -192,22 +200,26 @@ final class OriginReissue implements Closeable {
         sections.addAll(Sections.split(whole));
     }
 
-    /// Earlier releases have listed single changes, so the rest of an update may be open.
+    /// The notes may have only a part of an update: a crash has torn its entry, or an earlier
+    /// release has listed single changes. Unless that release has reissued the rest, it is listed
+    /// again as a whole.
     private void addSection(Tagged<Transaction> section) throws IOException {
         var named = divergence.map(point -> point.renamed(section)).orElse(section);
         var changes =
                 named.payload()
                         .only(effect -> !Upgrade.isAnnouncement(effect.key()) || isCommand(effect));
-        var update =
-                named.with(
-                        changes.only(effect -> !notes.lists(named.first().plus(effect.offset()))));
-        var open = update.payload().effects().size();
-        if (open < changes.effects().size()) {
-            notes.foundListed(origin, named, changes.effects().size() - open);
-        }
+        var update = named.with(changes);
+        var all = changes.effects().size();
+        var listed =
+                changes.only(it -> notes.lists(named.first().plus(it.offset()))).effects().size();
         var unsent = add(update, section.payload());
-        if (open == 0) {
+        if (all == 0) {
             unsent.close();
+        } else if (listed == all || listed > 0 && membership.hasReissued(update.last())) {
+            notes.foundListed(origin, update, listed);
+            unsent.close();
+        } else if (listed > 0) {
+            list(unsent, TORN);
         } else if (update.first().counter() <= common.possible()) {
             list(unsent, UNDECIDED);
         } else if (update.payload().effects().stream().anyMatch(OriginReissue::isCommand)) {

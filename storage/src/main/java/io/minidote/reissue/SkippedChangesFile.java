@@ -108,9 +108,11 @@ final class SkippedChangesFile implements Closeable {
         var buffer = ByteBuffer.allocate(1 << 16);
         var line = new ByteArrayOutputStream();
         var entry = new ArrayList<String>();
+        var hasHole = false; // a power loss has taken a block of the entry, and kept a later one
         for (var at = 0L; file.read(at, buffer.clear()) > 0; at += buffer.position()) {
             for (var i = 0; i < buffer.position(); i++) {
                 if (buffer.get(i) != '\n') {
+                    hasHole |= buffer.get(i) == 0;
                     if (line.size() < SHORT) {
                         line.write(buffer.get(i));
                     }
@@ -120,7 +122,10 @@ final class SkippedChangesFile implements Closeable {
                 } else if (entry.isEmpty() || entry.size() == 1 && isSummary(entry.getFirst())) {
                     entry.clear();
                 } else {
-                    learn(entry);
+                    if (!hasHole) {
+                        learn(entry);
+                    }
+                    hasHole = false;
                     entry.clear();
                     length = at + i + 1;
                 }

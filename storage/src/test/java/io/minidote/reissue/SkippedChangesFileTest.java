@@ -48,6 +48,21 @@ class SkippedChangesFileTest {
     }
 
     @Test
+    void anEntryWithALostBlockListsNothing() throws IOException {
+        var replica = new ReplicaId("a", 1);
+        var text =
+                "title:\n    %1$s:7 first%2$s third\n\ntitle:\n    %1$s:10 whole\n\n"
+                        .formatted(replica, "\0".repeat(512));
+        var disk = new ArrayDisk();
+        disk.put("done-again.txt.new", text.getBytes(StandardCharsets.UTF_8));
+
+        try (var file = new SkippedChangesFile(disk)) {
+            assertThat(file.have(new Dot(replica, 7))).isFalse();
+            assertThat(file.have(new Dot(replica, 10))).isTrue();
+        }
+    }
+
+    @Test
     void theTextOfAUserStaysInItsLineAndControlsNoTerminal() throws IOException {
         var text = "é\n\n    a:9 \r\u001b[2J\u009b\u2028\u202e";
         var escaped = "é\\n\\n    a:9 \\u000d\\u001b[2J\\u009b\\u2028\\u202e\n";

@@ -64,6 +64,10 @@ final class FaultInjector {
         this.chance = chance;
         this.damage = damage;
         freezes = new Freezes(run, nodes, network);
+        if (run.is(Setup.Kind.DRAWN) && run.has(Feature.CRASHES)) {
+            var own = Feature.CRASHES.chance(run.setup.seed());
+            run.whileReissuing = run.whileReissuing.andThen(node -> crashSuccessor(node, own));
+        }
         var _ = new RolledBackVolumes(run, nodes, network, operator, sessions);
         if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
@@ -312,6 +316,15 @@ final class FaultInjector {
         node.crash(power);
         nodes.forEach(other -> tell(other, node, false));
         restart(node);
+    }
+
+    /// Crashes a node between two batches of its reissue, or within a write of its notes.
+    private void crashSuccessor(SimulatedNode node, Chance own) {
+        if (!over && own.percent(10)) {
+            crash(node, own.percent(50));
+        } else if (own.percent(30)) {
+            node.archives.failPowerAt(1 + own.below(4));
+        }
     }
 
     private void wipe(SimulatedNode node) {

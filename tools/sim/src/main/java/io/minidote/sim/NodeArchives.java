@@ -61,6 +61,9 @@ final class NodeArchives implements Archives, Return.Listener {
     /// The time that a step takes. A long one stands for a large archive.
     private long pauseMicros;
 
+    /// The operation on the notes at which the power fails in the next step; 0 for none.
+    private int powerFailsAt;
+
     NodeArchives(SimulatedNode node) {
         this.node = node;
         work = start();
@@ -102,6 +105,11 @@ final class NodeArchives implements Archives, Return.Listener {
             }
         }
         work = start();
+    }
+
+    /// Lets the power fail while the next step writes the notes, if it writes that much.
+    void failPowerAt(int operation) {
+        powerFailsAt = operation;
     }
 
     /// The archives are lost with the node's disk.
@@ -155,6 +163,10 @@ final class NodeArchives implements Archives, Return.Listener {
     }
 
     private void step(OperationLog log) {
+        if (powerFailsAt > 0 && !node.run().isCalm) {
+            archives.values().forEach(it -> it.notes().failPowerAt(powerFailsAt));
+        }
+        powerFailsAt = 0;
         Step step;
         try {
             step = work.machine().next(node.published(), log);
@@ -167,6 +179,7 @@ final class NodeArchives implements Archives, Return.Listener {
             node.failed(failed);
             return;
         }
+        archives.values().forEach(it -> it.notes().failPowerAt(Integer.MAX_VALUE));
         unsynced.forEach(Runnable::run);
         unsynced.clear();
         switch (step) {
