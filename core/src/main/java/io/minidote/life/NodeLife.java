@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The life of a node's process, from one incarnation to the next. Each incarnation has a replica
@@ -89,6 +90,18 @@ public final class NodeLife {
             isExpelled = isRefused;
             inputs.add(new Input.Expelled(isRefused));
         }
+    }
+
+    /// The report that the donor of an interrupted transfer is gone. A donor is worth a long wait
+    /// only if its process may still exist.
+    ///
+    /// @param isDown whether the port of a peer refuses connections
+    public static Optional<Input> checkDonor(Status status, Predicate<String> isDown) {
+        return status.states()
+                .fetching()
+                .filter(it -> it.stage() == Status.Transfer.Stage.INTERRUPTED)
+                .filter(it -> isDown.test(it.peer().name()))
+                .map(it -> new Input.DonorDown(it.peer()));
     }
 
     /// Decides whether a peer's state is worth fetching, after merges that had no room.

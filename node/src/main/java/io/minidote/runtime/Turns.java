@@ -371,8 +371,8 @@ final class Turns {
         node.archive.keep(UnsharedUpdates.of(seen));
         node.strong.inspected(seen);
         holdFile.deleteIfHeld(seen.upgrade().hold());
-        seen.states().fetching().ifPresent(this::checkDonor);
         node.link.ifPresent(link -> {
+            NodeLife.checkDonor(seen, link::isDown).ifPresent(node::tell);
             var links = link.status();
             pacing.notePeers(shortestRoundTrip(links), node.gateway.view().level());
             statusReader.traffic().note(seen.upgrade().sites(), links.peers());
@@ -385,14 +385,6 @@ final class Turns {
                 () -> node.archive.capacity(node.incarnation().log(), seen.memory().max()));
         if (!isOpen() && !node.isClosing()) {
             node.gateway.shut(seen.progress());
-        }
-    }
-
-    /// A donor is worth a long wait only if its process may still exist.
-    private void checkDonor(Status.Transfer transfer) {
-        if (transfer.stage() == Status.Transfer.Stage.INTERRUPTED
-                && node.link.filter(link -> link.isDown(transfer.peer().name())).isPresent()) {
-            node.tell(new Input.DonorDown(transfer.peer()));
         }
     }
 

@@ -3,11 +3,12 @@ package io.minidote.sim;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import java.time.Duration;
 import java.util.List;
 
 /// Stops the processes of nodes for a while, as a signal, a paused machine or a garbage collection
 /// does. Their clocks run on. Requests and messages queue up, until the peers end their
-/// connections.
+/// connections. With [Feature#SLEEPS] a machine may be suspended instead, and its timer stops too.
 final class Freezes {
 
     /// A node notices a stall of this length. Like other limits, it is a tenth of the real one.
@@ -15,6 +16,9 @@ final class Freezes {
 
     /// Peers end their connections after this silence.
     private static final long FREEZE_MICROS = 300_000;
+
+    /// A node reports a longer sleep. The replica follows a smaller jump of its clock anyway.
+    private static final long SLEEP_MICROS = 1_000_000;
 
     private final Run run;
     private final Nodes nodes;
@@ -31,7 +35,7 @@ final class Freezes {
         this.nodes = nodes;
         this.network = network;
         chance = Feature.FREEZES.chance(run.setup.seed());
-        if (run.has(Feature.FREEZES)) {
+        if (run.has(Feature.FREEZES) || run.has(Feature.SLEEPS)) {
             run.agenda.in(chance.between(300_000, 1_200_000), this::strike);
             run.whileReissuing = this::strikeSuccessor;
         }
@@ -67,14 +71,18 @@ final class Freezes {
     private void freeze(SimulatedNode node, long length) {
         var began = run.agenda.micros();
         frozenUntil = began + length;
-        run.tally.add(Count.PROCESS_FROZEN);
+        var sleeps = run.has(Feature.SLEEPS) && (!run.has(Feature.FREEZES) || chance.percent(50));
+        run.tally.add(sleeps ? Count.MACHINE_SLEPT : Count.PROCESS_FROZEN);
+        if (sleeps) {
+            node.clock().sleep();
+        }
         run.trace.step(node.name(), "freezes", length + " µs", length);
         network.disturb(length);
         node.process.freeze();
         if (length > FREEZE_MICROS) {
             run.agenda.in(FREEZE_MICROS, () -> disconnect(node, length - FREEZE_MICROS));
         }
-        end = () -> thaw(node, run.agenda.micros() - began);
+        end = () -> thaw(node, run.agenda.micros() - began, sleeps);
         run.agenda.in(length, end);
     }
 
@@ -99,12 +107,15 @@ final class Freezes {
         }
     }
 
-    private void thaw(SimulatedNode node, long length) {
+    private void thaw(SimulatedNode node, long length, boolean hasSlept) {
         if (node.process.isFrozen()) {
             run.tell(new Event.Thawed(node.self(), run.agenda.micros()));
-            if (length >= STALL_MICROS) {
+            if (hasSlept && length > SLEEP_MICROS) {
+                node.process.addUrgent(new Input.Slept(Duration.ofNanos(1_000 * length)));
+            } else if (!hasSlept && length >= STALL_MICROS) {
                 node.process.addUrgent(new Input.Stalled(length > FREEZE_MICROS));
             }
+            node.clock().wake();
             node.process.thaw();
         }
     }

@@ -79,13 +79,16 @@ final class NodeDisk {
     /// Receives inputs for the replica.
     private final Consumer<Input> tell;
 
-    /// Appended frames that a crash may take.
+    /// Appended frames that are not persisted yet.
     private final Deque<Frame> unsynced = new ArrayDeque<>();
 
     private long synced;
 
-    /// What the log holds for certain.
+    /// The events that the log has persisted, as its sync mode defines that.
     private VectorClock durable;
+
+    /// Those of them that a power loss can't take.
+    private VectorClock certain;
 
     private final long appendedAtStart;
 
@@ -118,6 +121,7 @@ final class NodeDisk {
         unshared = UnsharedUpdates.allOf(self.name(), settings.isEdge());
         synced = log.persisted();
         durable = log.clock();
+        certain = durable;
         appendedAtStart = log.appended();
         bytesAtStart = log.bytes();
     }
@@ -138,13 +142,16 @@ final class NodeDisk {
         return reader.finish();
     }
 
-    /// What the log holds for certain.
     VectorClock durable() {
         return durable;
     }
 
+    VectorClock synced() {
+        return log.synced() >= synced ? durable : certain;
+    }
+
     boolean isSynced() {
-        return unsynced.isEmpty();
+        return unsynced.isEmpty() && log.synced() >= synced;
     }
 
     /// Whether a part of the log was kept because a member lacks it, and nothing has become stable
@@ -199,6 +206,7 @@ final class NodeDisk {
     void sync() throws IOException {
         log.sync();
         tellPersisted();
+        certain = durable;
     }
 
     private void tellPersisted() {
@@ -356,6 +364,7 @@ final class NodeDisk {
         synced = saved.appends();
         heads.putAll(saved.heads());
         durable = durable.join(saved.view().clock());
+        certain = durable;
         trace("adopts", saved.view().clock(), saved.view().clock().hashCode());
         run.tell(new Event.Adopted(self, saved.view().clock()));
         tell.accept(new Input.Persisted(saved.appends()));

@@ -77,9 +77,13 @@ final class Probes {
                         .map(clock -> new Probe(node, clock))
                         .toList());
         if (chance.percent(50)) {
+            var losses = node.sync.losses();
             node.crash(chance.percent(50));
             node.start();
-            ask("started while it is cut off", List.of(new Probe(node, VectorClock.EMPTY)));
+            // P8 leaves out a node that must join again, as after a power loss with a weak sync.
+            if (node.sync.losses() == losses) {
+                ask("started while it is cut off", List.of(new Probe(node, VectorClock.EMPTY)));
+            }
         }
         network.healAll();
     }

@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.UpdateFailed;
 import io.minidote.life.Ending;
+import io.minidote.life.NodeLife;
 import io.minidote.life.Permits;
 import io.minidote.life.Start;
 import io.minidote.life.Work;
@@ -137,6 +138,9 @@ final class RunningNode {
     /// Whether the replica waits for the end of its own removal.
     boolean isForgotten;
 
+    /// Whether the replica has been told that the disk is full.
+    private boolean isTroubled;
+
     private boolean hasStepped;
     private boolean wakeScheduled;
     private int ticks;
@@ -263,7 +267,7 @@ final class RunningNode {
                         disk,
                         new LogOptions(
                                 NodeDisk.segmentBytes(node.run()),
-                                SyncMode.ALWAYS,
+                                node.sync.mode(),
                                 salt,
                                 node.clock()::now),
                         saved.appends(),
@@ -296,6 +300,10 @@ final class RunningNode {
 
     VectorClock durable() {
         return disk.durable();
+    }
+
+    VectorClock synced() {
+        return disk.synced();
     }
 
     View published() {
@@ -390,6 +398,10 @@ final class RunningNode {
             // The last writes must succeed, also with few nodes or links.
             require(new CopyRule(copyRule.site(), 1, 1, copyRule.timeout()));
         }
+        if (door.isPresent() && node.disk().capacity() < Long.MAX_VALUE != isTroubled) {
+            isTroubled = !isTroubled;
+            take(new Input.Troubled(isTroubled));
+        }
         schedule();
         moveRecords();
         if (chance.percent(20)) {
@@ -481,8 +493,9 @@ final class RunningNode {
     private List<Action> turn(Input.Tick tick, long room) {
         var inputs = new ArrayList<Input>();
         node.process.moveUrgentTo(inputs);
-        inputs.addAll(0, List.of(tick, new Input.Room(room)));
-        node.life().followLink(permits, node::isNameInUse, false, inputs);
+        var isAfterSleep = !inputs.isEmpty() && inputs.getFirst() instanceof Input.Slept;
+        inputs.addAll(isAfterSleep ? 1 : 0, List.of(tick, new Input.Room(room)));
+        node.life().followLink(permits, node.link::isNameInUse, false, inputs);
         var updates = 0;
         for (var most = chance.between(1, 30); most > 0 && !inbox.isEmpty(); most--) {
             var input = inbox.remove();
@@ -723,7 +736,9 @@ final class RunningNode {
         if (!syncScheduled) {
             syncScheduled = true;
             later(
-                    chance.between(50, chance.percent(5) || syncsLate ? 100_000 : 4_000),
+                    node.sync.mode() == SyncMode.ALWAYS
+                            ? chance.between(50, chance.percent(5) || syncsLate ? 100_000 : 4_000)
+                            : node.sync.delayMicros(),
                     () -> {
                         syncScheduled = false;
                         disk.sync();
@@ -747,6 +762,7 @@ final class RunningNode {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
             disk.keep(UnsharedUpdates.of(status));
+            NodeLife.checkDonor(status, node.link::isDown).ifPresent(this::take);
             clockAhead = status.clocks().ahead().getOrDefault(self, Duration.ZERO);
             run.tally.add(Count.PEERS_HELD_BACK, status.memory().holdsBackPeers() ? 1 : 0);
             run.tell(

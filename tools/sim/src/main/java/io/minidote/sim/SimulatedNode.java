@@ -31,6 +31,7 @@ import io.minidote.storage.OperationLog;
 import io.minidote.storage.Retention;
 import io.minidote.store.Layout;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,8 +78,8 @@ final class SimulatedNode {
     /// That of the present process, or of the next one.
     private NodeLife life = new NodeLife();
 
-    /// Until then the members take the connections of a killed process for a living node.
-    private long nameInUseUntil;
+    final NodeSync sync;
+    final NodeLink link;
 
     private Release release;
 
@@ -87,14 +88,16 @@ final class SimulatedNode {
 
     final NodeArchives archives = new NodeArchives(this);
 
-    /// The events that the log had for certain when it was last open.
+    /// The events that the log had persisted when it was last open, and the synced ones among them.
     private VectorClock durable = VectorClock.EMPTY;
 
-    /// Whether the replica of this disk has ever served clients; false after damage to the disk.
+    private VectorClock synced = VectorClock.EMPTY;
+
+    /// Whether the replica of this disk has ever served clients; false after damage or a loss.
     private boolean hasServed;
 
-    /// Whether a bit of this disk was changed.
-    private boolean damaged;
+    /// The paths of the files on this disk in which a bit was changed.
+    private final List<String> damaged = new ArrayList<>();
 
     /// The own events of the latest replica whose volume was rolled back.
     private VectorClock rolledBack = VectorClock.EMPTY;
@@ -129,6 +132,8 @@ final class SimulatedNode {
                         run.agenda, drift, Duration.ofMillis(chance.between(-2_000, 2_000)));
         freshCluster = chance.seed() | 1;
         salt = chance.seed();
+        sync = new NodeSync(run, isEdge(), salt);
+        link = new NodeLink(this, nodes, run, salt);
         retention =
                 new Retention(
                         chance.pick(List.of(0L, 0L, 0L, 20_000L, 1_000_000L)),
@@ -216,7 +221,7 @@ final class SimulatedNode {
     }
 
     boolean isDamaged() {
-        return damaged;
+        return !damaged.isEmpty();
     }
 
     boolean hasServed() {
@@ -328,10 +333,6 @@ final class SimulatedNode {
         return isRolledBack() ? rolledBackCheck : RolledBackVolumes.CHECK;
     }
 
-    boolean isNameInUse() {
-        return run.agenda.micros() < nameInUseUntil;
-    }
-
     Release release() {
         return release;
     }
@@ -358,8 +359,9 @@ final class SimulatedNode {
     }
 
     private void begin() throws IOException {
-        var started =
-                RunningNode.start(this, maker, seenDisk, freshCluster + (starts++ << 32), salt);
+        identify();
+        var folder = sync.open(disk, seenDisk);
+        var started = RunningNode.start(this, maker, folder, freshCluster + (starts++ << 32), salt);
         running = Optional.of(started);
         run.tally.add(Count.STARTED_WITH_TABLES, layout().equals(Layout.TINY) ? 1 : 0);
         var recovered = started.durable();
@@ -388,6 +390,7 @@ final class SimulatedNode {
             started.door = Optional.of(new SimulatedDoor(this, nodes));
             started.door.get().open();
         }
+        link.started(started);
         started.tick();
     }
 
@@ -407,18 +410,41 @@ final class SimulatedNode {
         archives.crash(power);
         if (power) {
             disk.crash();
+            link.lostPower();
         } else {
             disk.restart();
+            sync.killed(disk);
+        }
+        try {
+            identify(); // as the next start would, but the checkers learn of a loss at once
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Continues as a new replica if a weak `log.sync` may have lost acknowledged frames. Only
+    /// those that were neither synced nor sent count as lost.
+    private void identify() throws IOException {
+        if (sync.findsLoss(disk, seenDisk) && self.equals(before)) {
+            run.tally.add(Count.RENEWED_AFTER_WEAK_SYNC);
+            trace("may have lost", synced.lacking(durable), 0);
+            durable = synced;
+            hasServed = false;
+            run.tell(new Event.Lost(self, nodes.elsewhere(this).join(synced)));
+            renew();
+            damaged.forEach(path -> run.tell(new Event.Damaged(self, path))); // the disk stays
         }
     }
 
     private void stop() {
         var stopped = running.orElseThrow();
         durable = stopped.durable();
+        synced = stopped.synced();
         running = Optional.empty();
         trace("stops", "", 0);
         run.tell(new Event.Stopped(self));
         stopped.lose();
+        clock.wake();
         process.end();
     }
 
@@ -465,8 +491,9 @@ final class SimulatedNode {
         startedOver = false;
         fresh = false;
         hasServed = false;
-        damaged = false;
+        damaged.clear();
         durable = VectorClock.EMPTY;
+        synced = VectorClock.EMPTY;
     }
 
     /// Replaces the disk by an earlier copy, which the node can't tell from the original.
@@ -560,7 +587,7 @@ final class SimulatedNode {
     void damage(boolean wasKilled, Chance from) {
         DiskFaults.flipBit(disk, wasKilled, from)
                 .ifPresent(file -> {
-                    damaged = true;
+                    damaged.add(disk.path(file));
                     hasServed = false;
                     run.tally.add(Count.DISK_DAMAGED);
                     trace("is damaged", file, 0);

@@ -67,7 +67,12 @@ final class P10Identity extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.Started(var at, var before, _, var fresh) -> {
+            case Event.Started(var at, var before, var recovered, var fresh) -> {
+                if (!fresh && !at.equals(before) && lost.containsKey(before)) {
+                    // A weak sync has lost the end of its log, so no successor can repeat that.
+                    issued.computeIfPresent(
+                            before, (_, last) -> Math.min(last, recovered.get(before)));
+                }
                 if (fresh || !at.equals(before)) {
                     check(
                             !started.contains(at),

@@ -21,20 +21,39 @@ public final class DriftingClock {
     /// An error of its time of day that [#correct] leaves.
     private Duration skew = Duration.ZERO;
 
+    /// The time for which the machine has slept, and the begin of a sleep that lasts.
+    private long sleptMicros;
+
+    private long asleepSince = Long.MAX_VALUE;
+
     public DriftingClock(Agenda agenda, long partsPerMillion, Duration offset) {
         this.agenda = agenda;
         this.partsPerMillion = partsPerMillion;
         this.offset = offset;
     }
 
-    /// The time for waiting and deadlines, which does not jump.
+    /// The time for waiting and deadlines, which does not jump. It leaves out sleep.
     public Instant now() {
-        var micros = agenda.micros() + agenda.micros() * partsPerMillion / 1_000_000;
+        return at(Math.min(agenda.micros(), asleepSince) - sleptMicros);
+    }
+
+    private Instant at(long virtualMicros) {
+        var micros = virtualMicros + virtualMicros * partsPerMillion / 1_000_000;
         return BEGINNING.plus(offset).plusNanos(micros * 1_000);
     }
 
     public Instant timeOfDay() {
-        return now().plus(jumped).plus(skew);
+        return at(agenda.micros()).plus(jumped).plus(skew);
+    }
+
+    public void sleep() {
+        asleepSince = agenda.micros();
+    }
+
+    /// Ends a sleep, if there is one.
+    public void wake() {
+        sleptMicros += Math.max(0, agenda.micros() - asleepSince);
+        asleepSince = Long.MAX_VALUE;
     }
 
     public void setSkew(Duration skew) {
