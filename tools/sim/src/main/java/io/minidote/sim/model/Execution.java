@@ -1,5 +1,7 @@
 package io.minidote.sim.model;
 
+import io.minidote.clock.VectorClock;
+
 import java.util.stream.Collectors;
 
 import io.minidote.clock.Dot;
@@ -17,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// @param now content that expires by this time, in milliseconds, does not exist for it
 /// @param isInteractive whether it reads a view, which may be older than the data of its replica
 /// @param isStrong whether the group of strong keys has run it
+/// @param seen the clock of a strong run, which several leaders may make at one dot; else empty
 /// @param isUpgraded whether every member knows the times of lives
 public record Execution(
         Dot first,
         long now,
         boolean isInteractive,
         boolean isStrong,
+        VectorClock seen,
         boolean isUpgraded,
         List<Step> steps) {
 

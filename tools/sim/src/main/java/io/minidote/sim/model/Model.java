@@ -85,10 +85,10 @@ public final class Model {
 
     /// A replica logs a transaction of one request, its own or another's.
     public void logged(ReplicaId at, Tagged<Transaction> tagged) {
-        commits.add(at, tagged).ifPresent(commit -> add(commit, tagged.payload()));
+        commits.add(at, tagged).ifPresent(commit -> add(commit, tagged.payload(), tagged.seen()));
     }
 
-    private void add(Commit commit, Transaction transaction) {
+    private void add(Commit commit, Transaction transaction, VectorClock seen) {
         removals.changeMembers(commit, transaction);
         commit.hasId = transaction.once().isPresent();
         var effects = transaction.effects();
@@ -99,7 +99,7 @@ public final class Model {
         } else if (transaction instanceof Transaction.Changes) {
             byRequest(commit, effects)
                     .forEach((first, own) ->
-                            attempt(first, own)
+                            attempt(first, seen, own)
                                     .ifPresentOrElse(
                                             attempt -> addRequest(commit, attempt, own),
                                             () ->
@@ -134,8 +134,9 @@ public final class Model {
     }
 
     /// The latest run that fits a transaction. Of the runs of several leaders, the most similar.
-    private Optional<Attempt> attempt(Dot first, List<Effect<?, ?, ?>> effects) {
+    private Optional<Attempt> attempt(Dot first, VectorClock seen, List<Effect<?, ?, ?>> effects) {
         return byDot.getOrDefault(first, List.of()).reversed().stream()
+                .filter(it -> !it.execution.isStrong() || it.execution.seen().equals(seen))
                 .filter(it -> it.commit == null && it.execution.fits(effects))
                 .max(
                         Comparator.comparingLong(it ->

@@ -1,5 +1,7 @@
 package io.minidote.sim.model;
 
+import io.minidote.clock.VectorClock;
+
 import io.minidote.state.StrongFact;
 
 import io.minidote.transaction.Announcement;
@@ -90,6 +92,7 @@ public final class Recording implements Writing {
                                 writing.expiredUpTo(),
                                 isInteractive && !isStrong,
                                 isStrong,
+                                isStrong ? writing.conditions().seen() : VectorClock.EMPTY,
                                 writing.isUpgraded(),
                                 recording.steps));
             }
