@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Stability;
@@ -245,7 +246,7 @@ final class FoldTrial {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> boolean isFolded(Key<S, O, E> key, View view) {
-        return key.type().stateLevel(view.objects().get(key)) == Release.ASSUMED.level();
+        return key.type().stateLevel(view.objects().get(key)) == Capability.FOLDS.level();
     }
 
     private static Effect<?, ?, ?> withoutFoldedName(Effect<?, ?, ?> effect) {
