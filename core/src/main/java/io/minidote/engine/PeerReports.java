@@ -247,8 +247,24 @@ final class PeerReports {
                 .anyMatch(member -> member.name().equals(peer) && context.accepts(member))) {
             context.send(peer, context.time.machines().message());
             tellRuns(peer);
+        } else if (isUnknownMember(peer)) {
+            context.send(peer, context.time.machines().message());
         }
         histories.greet(peer);
+    }
+
+    /// Whether a leaving member may have admitted a peer without the knowledge of this replica.
+    /// This replica then needs its state, which a peer with an unconfirmed clock gives only after
+    /// it has compared the times.
+    private boolean isUnknownMember(String peer) {
+        var membership = context.membership();
+        return !membership.leaving().isEmpty()
+                && context.settings.release() != Release.EARLIER
+                && context.joinDecision
+                        .replicaOf(peer)
+                        .filter(it -> !membership.contains(it) && !membership.isForgotten(it))
+                        .filter(context.joinDecision::isComplete)
+                        .isPresent();
     }
 
     /// Reports without the usual pause, because this replica is about to stop.

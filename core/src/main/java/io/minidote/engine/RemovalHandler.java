@@ -266,10 +266,14 @@ final class RemovalHandler {
     /// and wait for the edge's report. The edge ignores them, so it has to start over as b does.
     ///
     /// The edge may name a hub of this side, too. A hub has chosen this side if it has reported on
-    /// one of the others.
+    /// one of the others, or if its node has joined here anew.
     private void answerEdge(ReplicaId edge, SortedSet<ReplicaId> named) {
         var membership = context.membership();
         var theirHubs = new TreeSet<>(named);
+        theirHubs.removeIf(hub ->
+                membership.isForgotten(hub)
+                        && membership.hubs().stream()
+                                .anyMatch(own -> own.name().equals(hub.name())));
         membership
                 .leaving()
                 .forEach((leaver, reports) -> {
