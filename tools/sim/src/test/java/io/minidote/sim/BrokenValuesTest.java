@@ -257,7 +257,7 @@ class BrokenValuesTest {
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
         checker("right values")
-                .from(36)
+                .from(338)
                 .notices(
                         updating(_ ->
                                 (writing, change) -> {
