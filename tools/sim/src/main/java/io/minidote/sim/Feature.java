@@ -64,6 +64,7 @@ enum Feature {
     LOST_DISKS(40, Count.DISK_WIPED, Count.NODE_DESTROYED),
     COPIED_DISKS(40, Count.DISK_RESTORED, Count.DISK_COPIED),
     IDENTITY_CHECKS(20, Count.IDENTITY_CHECKED),
+    FORKS(15, Count.FORKED),
     FORGETTING(40, Count.GIVEN_UP, Count.GIVEN_UP_EACH_OTHER);
 
     private final int percent;

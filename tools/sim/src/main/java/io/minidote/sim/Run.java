@@ -26,6 +26,7 @@ final class Run {
     private final List<Checker> checkers;
     private long requests;
     private boolean hasFaultyMember;
+    private boolean hasFork;
 
     /// Whether the faults have stopped.
     boolean isCalm;
@@ -56,8 +57,11 @@ final class Run {
             sites.measured(measured.status());
         }
         hasFaultyMember |= event instanceof Event.TurnedFaulty;
+        hasFork |= event instanceof Event.Cloned;
         for (var checker : checkers) {
-            if (!hasFaultyMember || checker.judgesFaultyMembers()) {
+            if (hasFork
+                    ? checker.judgesForks()
+                    : !hasFaultyMember || checker.judgesFaultyMembers()) {
                 checker.on(event);
             }
         }

@@ -105,6 +105,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Kind.ONLY_WRONG_CLOCKS,
                     Kind.ONLY_QUEUES);
 
+    /// This and the next million seeds end with [Forks], each with the next script.
+    static final long FORKS_FROM = 26_000_000;
+
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
 
@@ -147,6 +150,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Feature.TRANSFER_FAULTS,
                     Feature.WRONG_ROUTES,
                     Feature.EDGES,
+                    Feature.FORKS,
                     Feature.EVICTION,
                     Feature.WRITE_COPIES,
                     Feature.OTHER_LIMITS);
@@ -231,6 +235,13 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     private static Setup fixed(long seed, boolean isHonest) {
         if (isHonest && isIn(seed, SCRIPTS_FROM)) {
             return scripted(seed);
+        }
+        if (isHonest && isIn(seed, FORKS_FROM)) {
+            var features = EnumSet.of(Feature.FORKS);
+            if (forkScript(seed) == Forks.Script.NEIGHBOUR || seed % 5 == 0) {
+                features.add(Feature.EDGES);
+            }
+            return new Setup(seed, Kind.FIXED, features);
         }
         if (isHonest && isIn(seed, SITES_FROM)) {
             return seed % 2 == 0
@@ -318,6 +329,11 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
             case ONLY_QUEUES -> checkers.add(new WaitersAreServed());
         }
         return checkers;
+    }
+
+    static Forks.Script forkScript(long seed) {
+        var scripts = Forks.Script.values();
+        return isIn(seed, FORKS_FROM) ? scripts[(int) ((seed - FORKS_FROM) % scripts.length)] : Forks.Script.DRAWN;
     }
 
     boolean hasLargeKeys() {

@@ -273,8 +273,12 @@ public final class Simulation {
         if (run.is(Setup.Kind.ONLY_EDGES)) {
             stayIdle();
         }
-        if (run.has(Feature.EDGES) && !run.has(Feature.SLOW_LINKS) && isQuiet) {
+        if (run.has(Feature.EDGES) && !run.has(Feature.SLOW_LINKS) && !run.has(Feature.FORKS) && isQuiet) {
             forgetAnEdge();
+        }
+        if (run.has(Feature.FORKS) && isQuiet) {
+            new Forks(run, pace, nodes, network, operator, quiet)
+                    .act(Setup.forkScript(options.seed()));
         }
         options.faulty().ifPresent(this::turnFaulty);
     }

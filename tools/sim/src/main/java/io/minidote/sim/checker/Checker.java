@@ -37,6 +37,11 @@ public abstract class Checker {
         return false;
     }
 
+    /// Whether it can judge while two disks write under one id, so that a dot names two events.
+    public boolean judgesForks() {
+        return false;
+    }
+
     /// @param message names the thing, the value, and what would have been right
     protected final void check(boolean holds, String message, Object... values) {
         checks++;

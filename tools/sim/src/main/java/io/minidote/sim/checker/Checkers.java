@@ -35,6 +35,7 @@ public final class Checkers {
                 new OnlyTheGroupRemoves(),
                 new HoldStopsWrites(),
                 new OneDotOnePayload(),
+                new TrueHistories(),
                 new NoFalseAlarm(),
                 new FaultIsNoticed(),
                 new NothingUntold(),

@@ -68,6 +68,14 @@ public sealed interface Event {
     /// and must issue nothing.
     record RolledBack(ReplicaId at) implements Event {}
 
+    /// The last part of the run begins, in which two disks write under the id of a replica.
+    record Cloned(ReplicaId at) implements Event {}
+
+    /// One of those disks is destroyed, and the operator has followed the advice of the status.
+    ///
+    /// @param acknowledged the elements that were added meanwhile, except on the destroyed disk
+    record ForkEnded(List<Outcome> outcomes, List<Bytes> acknowledged) implements Event {}
+
     /// A replica has taken its data for a copy, and starts over.
     record Forked(ReplicaId at) implements Event {}
 

@@ -35,11 +35,6 @@ final class P10Identity extends Checker {
     /// off.
     private final Map<ReplicaId, Long> issuedBefore = new HashMap<>();
 
-    /// Those further transactions that a peer has logged. Other peers must then take them from it.
-    private final Set<Dot> accepted = new HashSet<>();
-
-    private final Map<ReplicaId, VectorClock> stable = new HashMap<>(); // never iterated
-
     /// How many own dots the log of each replica had.
     private final Map<ReplicaId, Long> issued = new HashMap<>();
 
@@ -84,7 +79,6 @@ final class P10Identity extends Checker {
                         "%s runs again, and its disk was lost",
                         at);
                 started.add(at);
-                stable.remove(at);
             }
             case Event.Appended(var at, var tagged) -> {
                 var origin = tagged.first().replica();
@@ -100,17 +94,6 @@ final class P10Identity extends Checker {
                         "%s runs on an earlier copy of its disk, and has issued %s again",
                         at,
                         tagged.first());
-                if (rolledBack.contains(origin)
-                        && !origin.equals(at)
-                        && tagged.first().counter() > issuedBefore.getOrDefault(origin, 0L)
-                        && accepted.add(tagged.first())) {
-                    check(
-                            tagged.after().covers(stable.getOrDefault(at, VectorClock.EMPTY)),
-                            "%s has accepted %s from an earlier copy of a disk, which lacks the stable events %s",
-                            at,
-                            tagged.first(),
-                            stable.getOrDefault(at, VectorClock.EMPTY));
-                }
                 if (tagged.payload() instanceof Transaction.Reissued transaction) {
                     reissuing.put(
                             tagged.first(), new Reissuing(tagged.last().counter(), transaction));
@@ -122,7 +105,6 @@ final class P10Identity extends Checker {
             case Event.Published(var at, var view) -> {
                 shown.put(at, view.clock().get(at));
                 clocks.put(at, view.clock());
-                stable.put(at, view.stable());
             }
             case Event.Left(var at, var elsewhere) ->
                     check(
