@@ -178,7 +178,7 @@ final class IdentityHandler {
                         .formatted(peer, origin, claim.at().counter());
         if (!origin.equals(context.self)) {
             if (yields) {
-                context.life.startOver(why);
+                context.giveWay(why);
             }
             return;
         }

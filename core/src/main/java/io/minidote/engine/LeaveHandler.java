@@ -58,7 +58,7 @@ final class LeaveHandler {
         if (opponent.isPresent() && !context.life.hasEnded() && !context.life.isLeaving()) {
             // That hub takes no update from here, so the successor reissues them.
             context.replyNow(request.id(), new Response.Left());
-            context.life.startOver(
+            context.giveWay(
                     "an operator rebuilds %s, which has another history than %s"
                             .formatted(context.self, opponent.get()));
         } else if (context.life.isComplete() && donors.isEmpty()) {

@@ -2,6 +2,7 @@ package io.minidote.membership;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.OptionalLong;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.LastWriterWinsRegister;
@@ -34,6 +35,9 @@ public final class CommonPast {
     /// Whether the archived log begins with the first event.
     private boolean isWhole;
 
+    /// Its last event.
+    private long last;
+
     public CommonPast(ReplicaId replica) {
         this.replica = replica;
     }
@@ -41,12 +45,34 @@ public final class CommonPast {
     /// Takes the replica's next transaction from its archived log.
     public void add(Tagged<Transaction> archived) {
         isWhole |= archived.first().counter() == 1;
+        last = archived.last().counter();
         for (var effect : archived.payload().effects()) {
             if (effect.effect() instanceof LastWriterWinsRegister.Operation.Assign(var text)
                     && effect.key().equals(RunHistory.key(replica))) {
                 runs.addAll(RunHistory.read(text).runs());
             }
         }
+    }
+
+    /// Takes the runs of an archived snapshot, for events that the log no longer has.
+    ///
+    /// @param events the number of the replica's events in that snapshot
+    public void addPruned(RunHistory saved, long events) {
+        var all = saved.and(new RunHistory(new ArrayList<>(runs)));
+        runs.clear();
+        runs.addAll(all.runs());
+        isWhole |= saved.runs().size() < RunHistory.MOST;
+        last = Math.max(last, events);
+    }
+
+    /// The number of events that are common for certain, if the runs prove that the cluster has
+    /// other events than the archive under some dots.
+    public OptionalLong fork(RunHistory theirs, Membership membership) {
+        var cut = requireNonNull(membership.retired().get(replica)).at();
+        var bounds = bounds(0, theirs, membership);
+        return bounds.possible() < Math.min(cut, last)
+                ? OptionalLong.of(bounds.certain())
+                : OptionalLong.empty();
     }
 
     /// @param claimed the number of common events according to the identity check

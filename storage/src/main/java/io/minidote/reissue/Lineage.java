@@ -1,5 +1,8 @@
 package io.minidote.reissue;
 
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.membership.RunHistory;
+import io.minidote.membership.CommonPast;
 import io.minidote.clock.ReplicaId;
 import io.minidote.state.View;
 import io.minidote.storage.ArchivedLog;
@@ -63,6 +66,35 @@ final class Lineage {
         var since = since(origin);
         var next = since.isEmpty() ? archives.replica() : since.getFirst();
         return Divergence.read(archives.notesOn(origin), origin, next);
+    }
+
+    /// Notes a fork that the replica had not noticed, because it was forgotten or rebuilt first.
+    /// Otherwise its updates up to the cut would count as present.
+    ///
+    /// @param view has the origin as retired
+    void findFork(ReplicaId origin, ArchivedLog log, View view) throws IOException {
+        if (!archives.setAside().contains(origin) || divergence(origin).isPresent()) {
+            return;
+        }
+        var past = new CommonPast(origin);
+        if (log.read(origin, past::add) > 1) {
+            var key = RunHistory.key(origin);
+            var _ =
+                    log.readOldestSnapshot(clock ->
+                            object -> {
+                                if (object.key().equals(key)
+                                        && object.state() instanceof LastWriterWinsRegister runs) {
+                                    past.addPruned(RunHistory.read(runs.value()), clock.get(origin));
+                                }
+                            });
+        }
+        var theirs = RunHistory.read(view.read(RunHistory.key(origin)).value());
+        var fork = past.fork(theirs, view.membership());
+        if (fork.isPresent()) {
+            var notes = archives.notesOn(origin);
+            Divergence.write(notes, fork.getAsLong());
+            notes.sync();
+        }
     }
 
     /// Reads the reissues so far from the logs of all successors.

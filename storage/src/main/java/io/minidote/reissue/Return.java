@@ -320,6 +320,7 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
                     return membership.isForgotten(origin) ? wait : new Step.Forget(origin);
                 }
                 obstacle = Optional.empty();
+                lineage.findFork(origin, present.log, view);
                 var dots = lineage.reissuedDots(view, log);
                 present.origin =
                         new OriginReissue(origin, present.log, lineage, present.notes, dots, view);

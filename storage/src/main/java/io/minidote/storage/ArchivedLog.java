@@ -2,6 +2,8 @@ package io.minidote.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.minidote.state.Objects;
+import java.util.function.Function;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -161,7 +163,12 @@ public final class ArchivedLog {
         if (keys.isEmpty()) {
             return keys;
         }
-        var saved = addOldestSnapshot(replay, origin, cut);
+        var saved =
+                readOldestSnapshot(
+                        clock -> {
+                            var shared = clock.cutTo(origin, cut);
+                            return it -> replay.addSaved(it, clock, shared);
+                        });
         Consumer<Frame> each =
                 frame -> {
                     var first = frame.first();
@@ -182,7 +189,9 @@ public final class ArchivedLog {
     }
 
     /// Returns the clock of the snapshot, which is empty if there is no undamaged one.
-    private VectorClock addOldestSnapshot(ArchiveReplay replay, ReplicaId origin, long cut)
+    ///
+    /// @param each gives the consumer of the objects, for that clock
+    public VectorClock readOldestSnapshot(Function<VectorClock, Consumer<Objects.Entry<?, ?, ?>>> each)
             throws IOException {
         for (var name : snapshots.list()) {
             if (SnapshotFormat.isFileName(name)) {
@@ -193,8 +202,7 @@ public final class ArchivedLog {
                     continue;
                 }
                 var clock = stored.summary().view().clock();
-                var shared = clock.cutTo(origin, cut);
-                var reader = SavedCodec.Reader.streaming(it -> replay.addSaved(it, clock, shared));
+                var reader = SavedCodec.Reader.streaming(each.apply(clock));
                 try (var chunks = stored.chunks(Progress.SILENT)) {
                     chunks.allInto(reader, Runnable::run);
                 }

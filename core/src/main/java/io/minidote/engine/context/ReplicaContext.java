@@ -560,6 +560,13 @@ public final class ReplicaContext {
                 OptionalLong.empty());
     }
 
+    /// Starts over after a conflict. If that concerns the own events, their runs will prove which of
+    /// them the cluster has.
+    public void giveWay(String why) {
+        var isOrigin = conflicts.all().values().stream().anyMatch(it -> it.at().replica().equals(self));
+        life.startOver(why, isOrigin ? OptionalLong.of(0) : OptionalLong.empty());
+    }
+
     /// Ends this replica, because its data is a copy. An edge without an uplink does so later. Its
     /// uplink may be a hub that has joined since the copy was made.
     ///
