@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.state.StrongFact;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -44,7 +45,7 @@ public final class TrueHistories extends Checker {
         }
     }
 
-    /// The replicas that have run. Other origins are groups, whose entries no log has first.
+    /// The replicas that have run. A group is none: a run tells only its first entry for each dot.
     private final Set<ReplicaId> authors = new HashSet<>();
 
     private final Set<Version> written = new HashSet<>();
@@ -70,7 +71,9 @@ public final class TrueHistories extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Started started -> {
-                authors.add(started.at());
+                if (!started.at().name().equals(StrongFact.GROUP_NAME)) {
+                    authors.add(started.at());
+                }
                 stable.remove(started.at());
             }
             case Event.Published(var at, var view) -> stable.put(at, view.stable());
