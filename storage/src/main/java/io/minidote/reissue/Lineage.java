@@ -84,7 +84,8 @@ final class Lineage {
                             object -> {
                                 if (object.key().equals(key)
                                         && object.state() instanceof LastWriterWinsRegister runs) {
-                                    past.addPruned(RunHistory.read(runs.value()), clock.get(origin));
+                                    past.addPruned(
+                                            RunHistory.read(runs.value()), clock.get(origin));
                                 }
                             });
         }

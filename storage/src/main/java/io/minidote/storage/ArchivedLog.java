@@ -164,11 +164,10 @@ public final class ArchivedLog {
             return keys;
         }
         var saved =
-                readOldestSnapshot(
-                        clock -> {
-                            var shared = clock.cutTo(origin, cut);
-                            return it -> replay.addSaved(it, clock, shared);
-                        });
+                readOldestSnapshot(clock -> {
+                    var shared = clock.cutTo(origin, cut);
+                    return it -> replay.addSaved(it, clock, shared);
+                });
         Consumer<Frame> each =
                 frame -> {
                     var first = frame.first();
@@ -191,8 +190,8 @@ public final class ArchivedLog {
     /// Returns the clock of the snapshot, which is empty if there is no undamaged one.
     ///
     /// @param each gives the consumer of the objects, for that clock
-    public VectorClock readOldestSnapshot(Function<VectorClock, Consumer<Objects.Entry<?, ?, ?>>> each)
-            throws IOException {
+    public VectorClock readOldestSnapshot(
+            Function<VectorClock, Consumer<Objects.Entry<?, ?, ?>>> each) throws IOException {
         for (var name : snapshots.list()) {
             if (SnapshotFormat.isFileName(name)) {
                 var stored = new StoredSnapshot(snapshots, name, SnapshotFormat.logIndex(name));

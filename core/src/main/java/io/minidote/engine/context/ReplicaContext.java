@@ -560,10 +560,11 @@ public final class ReplicaContext {
                 OptionalLong.empty());
     }
 
-    /// Starts over after a conflict. If that concerns the own events, their runs will prove which of
-    /// them the cluster has.
+    /// Starts over after a conflict. If that concerns the own events, their runs will prove which
+    /// of them the cluster has.
     public void giveWay(String why) {
-        var isOrigin = conflicts.all().values().stream().anyMatch(it -> it.at().replica().equals(self));
+        var isOrigin =
+                conflicts.all().values().stream().anyMatch(it -> it.at().replica().equals(self));
         life.startOver(why, isOrigin ? OptionalLong.of(0) : OptionalLong.empty());
     }
 

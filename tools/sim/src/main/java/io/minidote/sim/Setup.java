@@ -333,7 +333,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     static Forks.Script forkScript(long seed) {
         var scripts = Forks.Script.values();
-        return isIn(seed, FORKS_FROM) ? scripts[(int) ((seed - FORKS_FROM) % scripts.length)] : Forks.Script.DRAWN;
+        return isIn(seed, FORKS_FROM)
+                ? scripts[(int) ((seed - FORKS_FROM) % scripts.length)]
+                : Forks.Script.DRAWN;
     }
 
     boolean hasLargeKeys() {

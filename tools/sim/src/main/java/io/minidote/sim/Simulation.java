@@ -273,7 +273,10 @@ public final class Simulation {
         if (run.is(Setup.Kind.ONLY_EDGES)) {
             stayIdle();
         }
-        if (run.has(Feature.EDGES) && !run.has(Feature.SLOW_LINKS) && !run.has(Feature.FORKS) && isQuiet) {
+        if (run.has(Feature.EDGES)
+                && !run.has(Feature.SLOW_LINKS)
+                && !run.has(Feature.FORKS)
+                && isQuiet) {
             forgetAnEdge();
         }
         if (run.has(Feature.FORKS) && isQuiet) {

@@ -27,7 +27,10 @@ class BrokenHistoriesTest {
     private static final int STEPS = 1_000;
 
     private static SimulationOptions run(Script script, long number) {
-        var seed = Setup.FORKS_FROM + number * Script.values().length + List.of(Script.values()).indexOf(script);
+        var seed =
+                Setup.FORKS_FROM
+                        + number * Script.values().length
+                        + List.of(Script.values()).indexOf(script);
         return new SimulationOptions(seed, 3, STEPS);
     }
 

@@ -23,10 +23,10 @@ import java.util.Set;
 /// No replica applies a false history, and two disks that have written under one id leave no
 /// difference behind.
 ///
-/// Looked at: each transaction in a log has seen the stable events of that replica, and has the time
-/// that its origin gave it. A frame behind another disk's frame has not, because it holds only the
-/// difference. After a fork all nodes are members, have equal data and report nothing. They have
-/// each acknowledged write of a surviving disk once, unless it is listed.
+/// Looked at: each transaction in a log has seen the stable events of that replica, and has the
+/// time that its origin gave it. A frame behind another disk's frame has not, because it holds only
+/// the difference. After a fork all nodes are members, have equal data and report nothing. They
+/// have each acknowledged write of a surviving disk once, unless it is listed.
 public final class TrueHistories extends Checker {
 
     private static final Bytes BUCKET = Bytes.of("forks");
