@@ -320,16 +320,19 @@ class PeerBudgetTest extends BudgetScenario {
                             !(node.probe("MINIDOTE.ADMIN", "forget", "n2", "--force")
                                     instanceof Reply.Failure));
 
-            heal(peer);
+            node.probe("SET", "healed", "yes").orFail();
+            peer.probe("MINIDOTE.ADMIN", "heal", "all", "--timeout", "1ms");
             await().atMost(PATIENCE)
                     .failFast(() -> !peer.isAlive())
                     .until(() ->
                             Files.readString(peer.place().log()).contains("had wait for memory"));
+            assertThat(peer.probe("GET", "healed").toString()).contains("LOADING");
             for (var key = 1; key < 140; key++) {
                 node.probe("DEL", "k" + key).orFail();
             }
 
             awaitReply(node, "b", "GETRANGE", "own119", "0", "0");
+            awaitReply(peer, "yes", "GET", "healed");
             assertThat(node.probe("DBSIZE").number()).isEqualTo(122);
             assertWithinBudget(peer);
         } finally {

@@ -61,7 +61,7 @@ final class ReturnHandler {
         }
         var removal = removalWait.obstacle();
         if (!removal.equals(told.obstacle())) {
-            told = new Action.Returning(removal, removal.isPresent());
+            told = new Action.Returning(removal);
             context.outbox.emit(told);
         }
     }

@@ -169,11 +169,14 @@ public sealed interface Action {
 
     /// The node is not ready, because it was forgotten; or it is ready again. Comes after each
     /// change.
-    ///
-    /// @param isForgotten whether this replica waits for the end of its own removal. A hub then
-    ///   sends its edges away, because that removal needs their reports at another hub
-    record Returning(Optional<String> obstacle, boolean isForgotten) implements OfFailover {
-        public static final Returning READY = new Returning(Optional.empty(), false);
+    record Returning(Optional<String> obstacle) implements OfFailover {
+        public static final Returning READY = new Returning(Optional.empty());
+
+        /// Whether this replica waits for the end of its own removal. A hub then sends its edges
+        /// away, because that removal needs their reports at another hub.
+        public boolean isForgotten() {
+            return obstacle.isPresent();
+        }
     }
 
     /// Closes the connections up to this age: a member has returned, and they may belong there.

@@ -664,8 +664,8 @@ final class RunningNode {
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);
-            case Action.Returning(var obstacle, var awaitsRemoval) -> {
-                isForgotten = awaitsRemoval;
+            case Action.Returning(var obstacle) -> {
+                isForgotten = obstacle.isPresent();
                 trace("returns", obstacle, 0);
             }
             case Action.OfFailover order -> {
