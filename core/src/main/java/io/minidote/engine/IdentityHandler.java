@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.broadcast.Role;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
@@ -193,12 +194,21 @@ final class IdentityHandler {
     /// @param common the number of own events that the member has, too
     private void fork(ReplicaId member, long common, String claim, String why) {
         context.identityCheck.unreachable(member);
-        if (context.membership().isEdge(member) && !context.settings.isEdge()) {
+        if (mayBeEdge(member) && !context.settings.isEdge()) {
             overrule(member);
         } else if (histories.accusedBy(member)
                 || accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
             context.endCopy(why, OptionalLong.of(common));
         }
+    }
+
+    /// An edge that the other disk has admitted is no member here. Its greeting tells its role.
+    private boolean mayBeEdge(ReplicaId peer) {
+        var membership = context.membership();
+        return membership.contains(peer)
+                ? membership.isEdge(peer)
+                : membership.edges().keySet().stream().anyMatch(it -> it.name().equals(peer.name()))
+                        || context.joinDecision.roleOf(peer.name()).map(Role::isEdge).orElse(true);
     }
 
     /// A hub never starts over for an edge: no edge could admit it again. If a majority of the hubs
