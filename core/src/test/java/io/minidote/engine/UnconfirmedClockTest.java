@@ -226,6 +226,21 @@ class UnconfirmedClockTest {
     }
 
     @Test
+    void lastHubKeepsItsData() {
+        links.add("x", "", "a");
+        create(Kind.COUNTER, DAY);
+        links.disconnect("x");
+        var c = startAlone("c", DAY.multipliedBy(2));
+        c.update(Kind.COUNTER.write.apply(4));
+        links.pass(10_000);
+        RemovalScenario.forceOut(c, "a", "b");
+        c.ahead = Duration.ZERO;
+        links.pass(10_000);
+        assertThat(c.startOver).isFalse();
+        assertThat(c.value(AT.string())).isEqualTo(Bytes.of("4"));
+    }
+
+    @Test
     void keyThatHasReallyExpiredBeginsAnewAndTheReplicaStays() {
         create(Kind.COUNTER, Duration.ofSeconds(5));
         var c = startAlone("c", Duration.ZERO);

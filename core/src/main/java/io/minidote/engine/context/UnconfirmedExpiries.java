@@ -110,10 +110,12 @@ public final class UnconfirmedExpiries {
         reported.keySet().removeIf(context.membership()::isForgotten);
     }
 
-    /// The recorded time, if it has turned out to lie in the future.
+    /// The recorded time, if it has turned out to lie in the future, and another hub remains that
+    /// could give a successor its data.
     public Optional<Instant> wrongTime() {
         var latest = unstable();
         return latest != null && isFarAfter(latest.time(), context.time.ofDay())
+ && context.membership().hubs().stream().anyMatch(hub -> !hub.equals(context.self))
                 ? Optional.of(latest.time())
                 : Optional.empty();
     }
