@@ -9,4 +9,5 @@ module io.minidote.storage {
     exports io.minidote.consensus;
     exports io.minidote.reissue;
     exports io.minidote.storage;
+    exports io.minidote.storage.side;
 }

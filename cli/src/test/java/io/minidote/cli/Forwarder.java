@@ -1,13 +1,13 @@
 package io.minidote.cli;
 
-import java.time.Instant;
-import java.time.Duration;
 import io.minidote.base.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,16 +1,16 @@
 package io.minidote.cli;
 
-import java.nio.charset.StandardCharsets;
-import io.minidote.doors.redis.rdb.Item;
-import io.minidote.doors.redis.ingest.ItemCodec;
-import io.minidote.client.Reply;
-import io.minidote.base.Bytes;
-import io.minidote.base.ByteWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
 import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
+import io.minidote.doors.redis.ingest.ItemCodec;
+import io.minidote.doors.redis.rdb.Item;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

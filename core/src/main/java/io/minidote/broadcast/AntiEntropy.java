@@ -1,7 +1,7 @@
 package io.minidote.broadcast;
 
-import io.minidote.base.Invariant;
 import io.minidote.base.Durations;
+import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
@@ -733,8 +733,9 @@ public final class AntiEntropy {
         }
     }
 
-    private List<Portion> portions(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
-        return Portion.of(
+    private List<FrameBatch> portions(
+            PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
+        return FrameBatch.of(
                 frames, limits.messageBytes(), counter -> out.runAt(peer.id, origin, counter));
     }
 

@@ -1,6 +1,5 @@
 package io.minidote.broadcast;
 
-import java.util.HashSet;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.clock.Dot;
@@ -11,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

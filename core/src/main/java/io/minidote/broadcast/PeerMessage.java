@@ -1,7 +1,7 @@
 package io.minidote.broadcast;
 
-import io.minidote.clock.Dot;
 import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import java.util.Comparator;
 import io.minidote.base.Capability;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
@@ -17,6 +16,7 @@ import io.minidote.replica.Faults;
 import io.minidote.state.SavedState;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.minidote.engine;
 
-import java.util.stream.Stream;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import java.time.Instant;
+import java.util.stream.Stream;
 
 /// The defences against faulty members: [HeldOrigins], [FalseHistories], [ChainReports],
 /// [Accusations] and [Expulsions].

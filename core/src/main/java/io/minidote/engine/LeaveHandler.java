@@ -1,10 +1,10 @@
 package io.minidote.engine;
 
-import io.minidote.life.Obstacle;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.life.Leave;
+import io.minidote.life.Obstacle;
 import io.minidote.life.Work;
 import io.minidote.membership.LeaveTicket;
 import io.minidote.membership.RunHistory;

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.membership.MembershipAudit;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
@@ -22,6 +21,7 @@ import io.minidote.life.Permits;
 import io.minidote.life.Work;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
+import io.minidote.membership.MembershipAudit;
 import io.minidote.replica.Action;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Input;

@@ -1,7 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.state.ExpiryHold;
-import io.minidote.replica.Response;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -25,9 +23,11 @@ import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.ReadMark;
+import io.minidote.replica.Response;
 import io.minidote.state.Bucket;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.ExpiryFront;
+import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.LostWrites;
 import io.minidote.state.MemoryLimit;

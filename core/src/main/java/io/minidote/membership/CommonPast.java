@@ -2,7 +2,6 @@ package io.minidote.membership;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.OptionalLong;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.LastWriterWinsRegister;
@@ -10,6 +9,7 @@ import io.minidote.membership.RunHistory.Run;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 
 /// Finds the events that the cluster has in common with a replica that has taken itself for a copy.

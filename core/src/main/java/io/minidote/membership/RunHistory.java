@@ -1,14 +1,14 @@
 package io.minidote.membership;
 
-import java.util.Comparator;
-import java.util.TreeSet;
-import io.minidote.broadcast.PeerMessage;
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 
 /// The latest runs of one replica. A run lasts from one start of its node to the next.
 ///

@@ -1,8 +1,8 @@
 package io.minidote.strong;
 
-import io.minidote.base.Invariant;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
+import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;

@@ -1,8 +1,8 @@
 package io.minidote.strong;
 
-import io.minidote.base.Invariant;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
+import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.execution.Expired;

@@ -1,7 +1,7 @@
 package io.minidote.strong;
 
-import io.minidote.base.Invariant;
 import io.minidote.base.Bytes;
+import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Intent;

@@ -1,8 +1,8 @@
 package io.minidote.transfer;
 
-import io.minidote.base.Invariant;
 import io.minidote.base.Capability;
 import io.minidote.base.Durations;
+import io.minidote.base.Invariant;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.StateChunk;

@@ -1,13 +1,12 @@
 package io.minidote.engine;
 
-import io.minidote.crdt.Deletions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;

@@ -1,15 +1,14 @@
 package io.minidote.engine;
 
-import io.minidote.crdt.GrowOnlySet;
-import io.minidote.crdt.StringValue;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Change;

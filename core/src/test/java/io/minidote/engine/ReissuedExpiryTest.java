@@ -7,9 +7,6 @@ import static io.minidote.engine.RemovalScenario.increment;
 import static io.minidote.engine.RemovalScenario.unshared;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.crdt.Expiry;
@@ -19,7 +16,10 @@ import io.minidote.replica.Input;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A forgotten node has written a key twice during its time to live. That time has ended before the
 /// node returns, and the reissues take longer than the members wait before they remove a key.

@@ -2,7 +2,6 @@ package io.minidote.node;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
-import java.util.Optional;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.reissue.ArchivedWrites;
 import io.minidote.reissue.ReissueProgress;
@@ -13,6 +12,7 @@ import io.minidote.storage.NodeStorage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Semaphore;
 

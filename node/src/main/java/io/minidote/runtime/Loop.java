@@ -1,8 +1,8 @@
 package io.minidote.runtime;
 
-import io.minidote.reissue.ArchivedWrites;
 import io.minidote.link.Link;
 import io.minidote.link.repeats.RepeatWriter;
+import io.minidote.reissue.ArchivedWrites;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.storage.NodeStorage;

@@ -2,7 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.state.LostWrites;
 import io.minidote.storage.Disk;
-import io.minidote.storage.LostWritesFile;
+import io.minidote.storage.side.LostWritesFile;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -20,7 +20,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.state.StrongRule;
 import io.minidote.storage.SyncMode;
-import io.minidote.storage.TimeFloorFile;
+import io.minidote.storage.side.TimeFloorFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

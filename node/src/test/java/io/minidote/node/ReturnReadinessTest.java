@@ -7,11 +7,11 @@ import static io.minidote.node.Nodes.told;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.RandomAccessFile;
 import io.minidote.membership.Upgrade;
 import io.minidote.node.report.Unready;
 import io.minidote.storage.DataDirectory;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

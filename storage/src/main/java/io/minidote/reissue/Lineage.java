@@ -1,9 +1,9 @@
 package io.minidote.reissue;
 
-import io.minidote.crdt.LastWriterWinsRegister;
-import io.minidote.membership.RunHistory;
-import io.minidote.membership.CommonPast;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.membership.CommonPast;
+import io.minidote.membership.RunHistory;
 import io.minidote.state.View;
 import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.Archives;

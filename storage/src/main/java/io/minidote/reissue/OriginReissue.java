@@ -2,7 +2,6 @@ package io.minidote.reissue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.minidote.membership.Membership;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -11,6 +10,7 @@ import io.minidote.crdt.Key;
 import io.minidote.membership.Bans;
 import io.minidote.membership.CommonPast;
 import io.minidote.membership.LevelHold;
+import io.minidote.membership.Membership;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.ReissueResult;

@@ -2,8 +2,6 @@ package io.minidote.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import io.minidote.state.Objects;
-import java.util.function.Function;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -16,6 +14,7 @@ import io.minidote.codec.SavedCodec;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.state.ArchivedKeys;
+import io.minidote.state.Objects;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import java.io.Closeable;
@@ -27,6 +26,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

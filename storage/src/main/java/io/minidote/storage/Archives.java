@@ -1,7 +1,7 @@
 package io.minidote.storage;
 
-import java.io.IOException;
 import io.minidote.clock.ReplicaId;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 

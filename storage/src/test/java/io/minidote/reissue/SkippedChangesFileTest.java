@@ -2,8 +2,6 @@ package io.minidote.reissue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.crdt.Key;
-import io.minidote.storage.ArrayDisk;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -11,6 +9,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.Key;
+import io.minidote.storage.ArrayDisk;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;

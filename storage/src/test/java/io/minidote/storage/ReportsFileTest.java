@@ -6,6 +6,7 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.storage.side.ReportsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.api.Minidote;
 import io.minidote.link.Ports;
 import io.minidote.storage.FileDisk;
-import io.minidote.storage.TimeFloorFile;
+import io.minidote.storage.side.TimeFloorFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

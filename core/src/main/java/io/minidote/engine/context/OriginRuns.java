@@ -1,11 +1,11 @@
 package io.minidote.engine.context;
 
 import io.minidote.base.Capability;
-import io.minidote.clock.VectorClock;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.RunRecords;

@@ -114,8 +114,10 @@ public final class UnconfirmedExpiries {
     /// could give a successor its data.
     public Optional<Instant> wrongTime() {
         var latest = unstable();
-        return latest != null && isFarAfter(latest.time(), context.time.ofDay())
- && context.membership().hubs().stream().anyMatch(hub -> !hub.equals(context.self))
+        return latest != null
+                        && isFarAfter(latest.time(), context.time.ofDay())
+                        && context.membership().hubs().stream()
+                                .anyMatch(hub -> !hub.equals(context.self))
                 ? Optional.of(latest.time())
                 : Optional.empty();
     }

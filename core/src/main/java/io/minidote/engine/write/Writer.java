@@ -1,6 +1,5 @@
 package io.minidote.engine.write;
 
-import io.minidote.state.ExpiryHold;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -30,6 +29,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.StepLimit;
 import io.minidote.replica.WithCopyNeed;
 import io.minidote.shard.Slots;
+import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
 import io.minidote.state.View;

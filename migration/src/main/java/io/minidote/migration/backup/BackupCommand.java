@@ -1,8 +1,5 @@
 package io.minidote.migration.backup;
 
-import io.minidote.migration.load.ServerClock;
-import io.minidote.migration.load.Protection;
-import io.minidote.migration.load.UserList;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
@@ -11,6 +8,9 @@ import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.migration.load.OutputFile;
 import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.ServerClock;
+import io.minidote.migration.load.UserList;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;

@@ -1,12 +1,12 @@
 package io.minidote.migration.backup;
 
-import io.minidote.migration.load.UserList;
 import io.minidote.base.Latin1;
 import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.migration.load.NeededRoom;
 import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.UserList;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.minidote.migration.backup;
 
-import io.minidote.migration.load.UserList;
 import io.minidote.base.Latin1;
 import io.minidote.client.SlotOwner;
+import io.minidote.migration.load.UserList;
 import io.minidote.shard.Slots;
 import io.minidote.state.ExpiryHold;
 import java.io.PrintWriter;

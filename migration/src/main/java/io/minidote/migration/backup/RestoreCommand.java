@@ -1,7 +1,5 @@
 package io.minidote.migration.backup;
 
-import io.minidote.migration.load.ServerClock;
-import io.minidote.migration.load.Protection;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.RespConnection;
@@ -10,6 +8,8 @@ import io.minidote.client.Target;
 import io.minidote.migration.load.Capacity;
 import io.minidote.migration.load.InputFile;
 import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.ServerClock;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.minidote.migration.backup;
 
-import java.util.function.Supplier;
 import io.minidote.client.RespConnection;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
@@ -8,6 +7,7 @@ import io.minidote.migration.load.Capacity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Turns the entries of a backup into requests that stay within the limits of a cluster.
 final class RestoredKeys implements AutoCloseable {

@@ -1,12 +1,12 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
-import io.minidote.base.Latin1;
 import io.minidote.migration.load.Protection;
 import io.minidote.migration.load.UserList;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.minidote.migration.exporting;
 
-import io.minidote.migration.load.ServerClock;
-import io.minidote.migration.load.Protection;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.migration.load.OutputFile;
 import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.ServerClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

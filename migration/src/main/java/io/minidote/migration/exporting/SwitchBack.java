@@ -1,6 +1,5 @@
 package io.minidote.migration.exporting;
 
-import java.io.PrintWriter;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.InfoFields;
@@ -8,6 +7,7 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Target;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

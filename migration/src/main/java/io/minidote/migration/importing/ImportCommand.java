@@ -1,7 +1,5 @@
 package io.minidote.migration.importing;
 
-import io.minidote.migration.load.ServerClock;
-import io.minidote.migration.load.Protection;
 import io.minidote.budget.HeapFull;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
@@ -11,6 +9,8 @@ import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.migration.load.Progress;
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.ServerClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

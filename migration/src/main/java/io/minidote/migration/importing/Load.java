@@ -1,9 +1,9 @@
 package io.minidote.migration.importing;
 
-import io.minidote.state.ExpiryHold;
 import io.minidote.client.Reply;
 import io.minidote.migration.importing.Position.Phase;
 import io.minidote.migration.load.Progress;
+import io.minidote.state.ExpiryHold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

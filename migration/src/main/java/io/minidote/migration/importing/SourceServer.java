@@ -1,11 +1,11 @@
 package io.minidote.migration.importing;
 
-import io.minidote.migration.load.Protection;
 import io.minidote.client.ConnectionFailure;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.BadInput;
+import io.minidote.migration.load.Protection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;

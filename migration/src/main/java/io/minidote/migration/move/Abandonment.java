@@ -1,7 +1,7 @@
 package io.minidote.migration.move;
 
-import io.minidote.client.ExitCode;
 import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
 import io.minidote.state.Move;
 import io.minidote.state.MoveFact.Phase;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.minidote.migration.move;
 
-import io.minidote.migration.load.Protection;
-import io.minidote.migration.load.UserList;
-import java.util.List;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.Reply;
+import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.UserList;
 import java.io.IOException;
+import java.util.List;
 
 /// Tries the new addresses as a redirected client does: with the login of the old database.
 record ClientCheck(Access source, Pair pair) {

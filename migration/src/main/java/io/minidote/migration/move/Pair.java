@@ -1,11 +1,11 @@
 package io.minidote.migration.move;
 
-import io.minidote.migration.load.ServerClock;
-import java.util.ArrayList;
-import java.time.Instant;
-import java.time.Duration;
 import io.minidote.base.Fingerprint;
+import io.minidote.migration.load.ServerClock;
 import io.minidote.state.MoveFact.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.minidote.node.report;
 
-import io.minidote.reissue.ReissueProgress;
 import io.minidote.broadcast.PeerMessage.Capacity;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.memory.MemoryGuard;
+import io.minidote.reissue.ReissueProgress;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;

@@ -1,6 +1,5 @@
 package io.minidote.search.redis;
 
-import io.minidote.search.schema.Definition;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.command.Command;
@@ -17,6 +16,7 @@ import io.minidote.doors.users.UserData;
 import io.minidote.node.Node;
 import io.minidote.replica.Writing;
 import io.minidote.search.schema.Arguments;
+import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.service.IndexEdit;
 import io.minidote.search.service.IndexEdit.Kind;

@@ -1,12 +1,12 @@
 package io.minidote.sim;
 
-import java.util.HashMap;
-import java.util.Comparator;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

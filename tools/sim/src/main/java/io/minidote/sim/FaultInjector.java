@@ -1,10 +1,10 @@
 package io.minidote.sim;
 
-import io.minidote.sim.random.Partition;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.Partition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

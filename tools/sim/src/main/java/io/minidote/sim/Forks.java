@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.sim.time.Pace;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -15,6 +14,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.TrueHistories;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.Pace;
 import io.minidote.state.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.minidote.sim;
 
 import static java.util.Objects.requireNonNull;
 
-import io.minidote.sim.random.Chance;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -16,6 +15,7 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.random.Chance;
 import io.minidote.storage.Archives;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;

@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.sim.time.Pace;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
@@ -10,6 +9,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.Pace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.minidote.sim;
 
-import io.minidote.sim.time.Pace;
-import java.util.stream.Collectors;
 import io.minidote.base.Capability;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.time.Pace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for a cluster without faults to become quiet: all nodes are members, have the same

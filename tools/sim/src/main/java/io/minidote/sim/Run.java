@@ -1,17 +1,16 @@
 package io.minidote.sim;
 
-import java.util.function.Consumer;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
-import java.util.OptionalLong;
-import io.minidote.sim.model.Recording;
-
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.EdgeLayout;
+import io.minidote.sim.model.Recording;
 import io.minidote.sim.time.Agenda;
 import io.minidote.sim.time.Trace;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /// The shared state of the parts of one run.
 final class Run {

@@ -1,11 +1,6 @@
 package io.minidote.sim;
 
-import io.minidote.sim.random.LargeKeyChanges;
-import io.minidote.sim.workload.FoldedTotals;
-import io.minidote.sim.time.Pace;
 import io.minidote.replica.Input;
-import java.util.Map;
-import java.util.function.BooleanSupplier;
 import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
@@ -13,14 +8,19 @@ import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.random.BoardChanges;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.LargeKeyChanges;
 import io.minidote.sim.random.WholeCopies;
 import io.minidote.sim.random.Workload;
 import io.minidote.sim.time.DriftingClock;
+import io.minidote.sim.time.Pace;
+import io.minidote.sim.workload.FoldedTotals;
 import io.minidote.state.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 

@@ -1,8 +1,8 @@
 package io.minidote.sim;
 
+import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.random.Chance;
 import java.util.List;
-import io.minidote.sim.checker.MemberFault;
 import java.util.Optional;
 
 /// The options that determine a run: equal options give equal runs.

@@ -1,8 +1,8 @@
 package io.minidote.sim;
 
-import java.util.stream.Stream;
 import io.minidote.sim.checker.PromiseBroken;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The result of a run.
 ///

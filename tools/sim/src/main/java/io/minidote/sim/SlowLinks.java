@@ -1,9 +1,9 @@
 package io.minidote.sim;
 
-import io.minidote.sim.link.Line;
 import io.minidote.broadcast.Envelope;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.link.Line;
 import io.minidote.sim.random.Chance;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.minidote.sim;
 
-import io.minidote.sim.random.Chance;
-import java.util.List;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.DedupWindow;
 import java.time.Duration;
+import java.util.List;
 
 /// The settings of simulated replicas. Their limits are small, so that short runs reach them. With
 /// [Feature#OTHER_LIMITS], each start draws the least or a large value for some.

@@ -1,8 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.sim.time.Pace;
-import java.util.function.BooleanSupplier;
-import io.minidote.state.StrongFact;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -12,7 +9,9 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
+import io.minidote.sim.time.Pace;
 import io.minidote.sim.workload.Decision;
+import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// Makes keys strong, at several nodes at once, and restarts their group. In a quiet cluster it

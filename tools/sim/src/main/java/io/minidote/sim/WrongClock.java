@@ -1,7 +1,7 @@
 package io.minidote.sim;
 
-import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
 import io.minidote.sim.random.Chance;
 import java.time.Duration;

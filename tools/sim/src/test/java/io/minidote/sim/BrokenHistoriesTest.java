@@ -4,7 +4,6 @@ import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.membership.Release;
@@ -14,6 +13,7 @@ import io.minidote.sim.BrokenReplicas.Search;
 import io.minidote.sim.Forks.Script;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

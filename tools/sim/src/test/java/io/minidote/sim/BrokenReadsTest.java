@@ -1,13 +1,12 @@
 package io.minidote.sim;
 
-import io.minidote.sim.workload.Pile;
-import io.minidote.base.Bytes;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.mixed;
 import static io.minidote.sim.BrokenReplicas.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
@@ -22,6 +21,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.workload.Journal;
+import io.minidote.sim.workload.Pile;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.Comparator;

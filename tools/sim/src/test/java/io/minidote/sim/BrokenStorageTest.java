@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import java.time.Duration;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 
@@ -21,6 +20,7 @@ import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.Disk;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -1,19 +1,11 @@
 package io.minidote.sim;
 
-import io.minidote.base.Bytes;
-import io.minidote.replica.Change;
-import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.Expiry;
-import java.util.function.Function;
-import io.minidote.state.Location;
-import io.minidote.crdt.Prepared;
-import java.util.stream.Stream;
-
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.publishing;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
@@ -21,11 +13,15 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Prepared;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
+import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
@@ -36,21 +32,24 @@ import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.workload.Cart;
 import io.minidote.sim.workload.Contested;
 import io.minidote.sim.workload.Stock;
+import io.minidote.state.Location;
 import io.minidote.state.LostWrite;
 import io.minidote.state.View;
-import java.lang.reflect.Proxy;
 import java.lang.reflect.InvocationHandler;
-import java.util.function.BiFunction;
-import java.util.function.IntFunction;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Values, their times to live and their limits, broken on purpose: the checker of the promise
 /// notices.

@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.command;
 
-import io.minidote.state.ExpiryHold;
 import io.minidote.base.Bytes;
 import io.minidote.budget.HeapFull;
 import io.minidote.codec.ClockText;
@@ -10,6 +9,7 @@ import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
+import io.minidote.state.ExpiryHold;
 import io.minidote.state.Move;
 import java.util.Locale;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.export;
 
-import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.script.FunctionLibraries;
 import io.minidote.doors.redis.types.Changes;

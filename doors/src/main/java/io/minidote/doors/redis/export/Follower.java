@@ -1,7 +1,5 @@
 package io.minidote.doors.redis.export;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
@@ -17,7 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;

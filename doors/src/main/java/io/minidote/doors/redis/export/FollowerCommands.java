@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.export;
 
-import java.util.concurrent.CompletableFuture;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -15,6 +14,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RdbOutput.Dialect;
 import io.minidote.doors.users.User;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /// The commands with which Redis and `minidote export` fetch the data.

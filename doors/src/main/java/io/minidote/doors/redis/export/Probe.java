@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.export;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.minidote.doors.redis.types.Output;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Finds out whether a follower knows a command. It gets a transaction with that command, and its

@@ -1,10 +1,9 @@
 package io.minidote.doors.redis.move;
 
-import io.minidote.clock.HybridTime;
-import java.util.stream.Stream;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.command.Errors;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /// Applies the cargo of one request at a new shard, each transaction as an [ImportBatch].
 ///

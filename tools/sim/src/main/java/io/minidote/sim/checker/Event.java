@@ -1,9 +1,5 @@
 package io.minidote.sim.checker;
 
-import io.minidote.sim.model.Execution;
-import java.util.OptionalLong;
-import java.util.function.Predicate;
-
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
@@ -17,6 +13,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
+import io.minidote.sim.model.Execution;
 import io.minidote.sim.workload.Decision;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.Location;
@@ -33,7 +30,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// An event of a run, as checkers receive it.
 public sealed interface Event {

@@ -1,21 +1,21 @@
 package io.minidote.sim.checker;
 
-import java.util.NavigableSet;
-import io.minidote.membership.Upgrade;
-import io.minidote.transaction.Transaction;
-import java.util.TreeSet;
-import java.util.TreeMap;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.membership.Upgrade;
 import io.minidote.replica.Response;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.View;
+import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// A node that answers a client shows each write that it has acknowledged, or has listed it.
 ///

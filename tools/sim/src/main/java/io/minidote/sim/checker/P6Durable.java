@@ -1,13 +1,13 @@
 package io.minidote.sim.checker;
 
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Response;
 import io.minidote.sim.model.Durability;
+import io.minidote.sim.model.Mismatch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.minidote.sim.model.Mismatch;
-import io.minidote.clock.ReplicaId;
-import io.minidote.replica.Response;
-import io.minidote.clock.VectorClock;
 
 /// Acknowledged updates survive a crash.
 ///

@@ -1,10 +1,10 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.state.Move;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.MemoryLimit;
+import io.minidote.state.Move;
 import io.minidote.transaction.Transaction;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,12 +1,11 @@
 package io.minidote.sim.checker;
 
-import io.minidote.sim.time.DriftingClock;
-
-import java.util.List;
-import io.minidote.sim.model.Mismatch;
-import io.minidote.sim.model.Model;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Response;
+import io.minidote.sim.model.Mismatch;
+import io.minidote.sim.model.Model;
+import io.minidote.sim.time.DriftingClock;
+import java.util.List;
 
 /// Every object shows the meaning of the operations that clients have asked for, with its time to
 /// live.

@@ -1,6 +1,5 @@
 package io.minidote.sim.checker;
 
-import io.minidote.state.StrongFact;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -8,10 +7,11 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.ResettableCounter;
 import io.minidote.replica.Faults;
 import io.minidote.state.Digest;
+import io.minidote.state.StrongFact;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;

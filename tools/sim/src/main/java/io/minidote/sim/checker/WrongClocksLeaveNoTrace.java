@@ -1,8 +1,8 @@
 package io.minidote.sim.checker;
 
-import io.minidote.sim.time.DriftingClock;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.time.DriftingClock;
 import io.minidote.state.StrongFact;
 import io.minidote.storage.TimeTravel;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.minidote.sim.link;
 
-import io.minidote.sim.time.Agenda;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.sim.time.Agenda;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -1,16 +1,15 @@
 package io.minidote.sim.model;
 
-import java.util.ArrayList;
-import io.minidote.crdt.DataType;
-import java.util.List;
-import java.util.stream.Stream;
-
-import java.util.BitSet;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.crdt.DataType;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction that some log has had.
 final class Commit {

@@ -1,19 +1,19 @@
 package io.minidote.sim.model;
 
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
-import io.minidote.clock.Dot;
 import java.util.HashMap;
-import io.minidote.clock.HybridTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.minidote.clock.ReplicaId;
-import io.minidote.broadcast.Tagged;
-import io.minidote.transaction.Transaction;
-import io.minidote.clock.VectorClock;
 
 /// All transactions of a run, and those that a clock stands for.
 ///

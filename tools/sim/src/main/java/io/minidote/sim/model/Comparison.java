@@ -1,12 +1,12 @@
 package io.minidote.sim.model;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
-import java.util.LinkedHashSet;
-import io.minidote.clock.ReplicaId;
 import io.minidote.state.View;
+import java.util.LinkedHashSet;
 
 /// Compares the objects of a key in a view with the model.
 record Comparison(ReplicaId at, View view, Reader reader) {

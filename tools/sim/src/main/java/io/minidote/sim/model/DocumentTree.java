@@ -1,28 +1,27 @@
 package io.minidote.sim.model;
 
-import io.minidote.crdt.json.OrderKey;
-
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
 import io.minidote.base.Bytes;
-import java.util.Comparator;
 import io.minidote.clock.Dot;
-import java.util.HashMap;
-import java.util.stream.IntStream;
 import io.minidote.crdt.json.JsonEdit;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
+import io.minidote.crdt.json.OrderKey;
+import io.minidote.crdt.json.PathStep;
 import io.minidote.json.JsonValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import io.minidote.crdt.json.PathStep;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A document after concurrent updates: at each path the entries that no update has replaced.
 ///

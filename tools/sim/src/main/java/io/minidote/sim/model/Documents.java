@@ -1,17 +1,17 @@
 package io.minidote.sim.model;
 
-import java.util.ArrayList;
 import io.minidote.base.Bytes;
-import java.util.Collections;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The meaning of a JSON document.
 ///

@@ -1,12 +1,12 @@
 package io.minidote.sim.model;
 
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.transaction.Transaction;
 import java.util.BitSet;
 import java.util.function.Predicate;
-import io.minidote.clock.ReplicaId;
 import java.util.stream.Stream;
-import io.minidote.broadcast.Tagged;
-import io.minidote.transaction.Transaction;
-import io.minidote.clock.VectorClock;
 
 /// The acknowledged transactions that no fault has destroyed. Each must stay, itself or reissued.
 public final class Durability {

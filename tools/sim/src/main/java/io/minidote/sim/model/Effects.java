@@ -1,23 +1,14 @@
 package io.minidote.sim.model;
 
-import io.minidote.clock.Dot;
-import io.minidote.transaction.Effect;
-
-import io.minidote.crdt.BoundedCounter;
 import io.minidote.base.Bytes;
-import java.util.function.Consumer;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.HyperLogLog;
-import io.minidote.crdt.json.JsonEffect;
-import io.minidote.crdt.json.JsonOperation;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.OptionalLong;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
@@ -25,7 +16,15 @@ import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.json.JsonEffect;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.transaction.Effect;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads logged effects as operations. The model needs that where no client has chosen them: for
 /// reissues, evictions and expiries, for the form of a life, and for the elements of a document.

@@ -1,16 +1,14 @@
 package io.minidote.sim.model;
 
-import io.minidote.clock.VectorClock;
-
-import java.util.stream.Collectors;
-
 import io.minidote.clock.Dot;
-import io.minidote.transaction.Effect;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.state.Location;
+import io.minidote.transaction.Effect;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.minidote.state.Location;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a client's request that has ended without a refusal. It may never be committed.

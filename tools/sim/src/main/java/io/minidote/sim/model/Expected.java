@@ -1,7 +1,7 @@
 package io.minidote.sim.model;
 
-import java.util.Collection;
 import io.minidote.crdt.Crdt;
+import java.util.Collection;
 import java.util.function.Predicate;
 
 /// The values that an object may show.

@@ -4,8 +4,8 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
-import org.jspecify.annotations.Nullable;
 import io.minidote.crdt.RecursiveResetMap;
+import org.jspecify.annotations.Nullable;
 
 /// Uniform access to the fields of both types of maps.
 final class Fields {

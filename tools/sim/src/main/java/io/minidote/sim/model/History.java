@@ -1,13 +1,13 @@
 package io.minidote.sim.model;
 
-import java.util.ArrayList;
 import io.minidote.base.Bytes;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.function.Function;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

@@ -1,20 +1,19 @@
 package io.minidote.sim.model;
 
-import java.util.ArrayList;
 import io.minidote.base.Bytes;
-import java.util.stream.Collectors;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.Sequence.Operation;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.stream.IntStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.Sequence;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-
-import io.minidote.crdt.Sequence.Operation;
+import org.jspecify.annotations.Nullable;
 
 /// The meaning of a list.
 ///

@@ -1,10 +1,9 @@
 package io.minidote.sim.model;
 
 import io.minidote.clock.HybridTime;
+import io.minidote.crdt.Expiry.Operation;
 import java.util.Optional;
 import java.util.OptionalLong;
-
-import io.minidote.crdt.Expiry.Operation;
 
 /// The meaning of a time to live.
 final class Lives {

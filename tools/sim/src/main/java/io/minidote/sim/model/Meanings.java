@@ -1,8 +1,8 @@
 package io.minidote.sim.model;
 
+import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
-import io.minidote.base.Bytes;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DisableWinsFlag;
 import io.minidote.crdt.Edit;
@@ -10,12 +10,9 @@ import io.minidote.crdt.EnableWinsFlag;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.HyperLogLog;
-import java.util.stream.IntStream;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.MultiValueRegister;
-import org.jspecify.annotations.Nullable;
-import io.minidote.crdt.registers.Ranks;
 import io.minidote.crdt.Registers;
 import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.crdt.ResettableCounter;
@@ -24,9 +21,12 @@ import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StringValue;
-import java.util.function.Supplier;
-import java.util.TreeMap;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.crdt.registers.Ranks;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The value of each type as a function of its history, as docs/data-types.md describes it. A map
 /// has no meaning of its own: see [Place].

@@ -1,34 +1,33 @@
 package io.minidote.sim.model;
 
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
-import org.jspecify.annotations.Nullable;
-
+import io.minidote.crdt.Edit;
+import io.minidote.state.Location;
+import io.minidote.state.View;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
-import io.minidote.base.Bytes;
 import java.util.Collection;
-import java.util.stream.Collectors;
 import java.util.Comparator;
-import io.minidote.clock.Dot;
-import io.minidote.crdt.Edit;
-import io.minidote.transaction.Effect;
-import java.util.function.Function;
 import java.util.HashMap;
-import io.minidote.clock.HybridTime;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.minidote.state.Location;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.minidote.clock.ReplicaId;
-import io.minidote.broadcast.Tagged;
-import io.minidote.transaction.Transaction;
-import io.minidote.clock.VectorClock;
-import io.minidote.state.View;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The histories of all objects of a run. Its methods throw a [Mismatch].
 ///

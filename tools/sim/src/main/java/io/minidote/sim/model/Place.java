@@ -1,20 +1,20 @@
 package io.minidote.sim.model;
 
-import java.util.ArrayList;
-import java.util.BitSet;
 import io.minidote.base.Bytes;
-import java.util.Collections;
+import io.minidote.base.Excerpt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
-import io.minidote.base.Excerpt;
 import io.minidote.crdt.Expiry;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.minidote.state.Location;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
+import io.minidote.state.Location;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A key, or a field of a map: the updates of its objects, one of each type, and the fields of its
 /// maps.

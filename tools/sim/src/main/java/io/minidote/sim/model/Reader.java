@@ -1,17 +1,17 @@
 package io.minidote.sim.model;
 
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.StringValue;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
-import io.minidote.crdt.DataType;
-import io.minidote.crdt.Deletions;
-import io.minidote.crdt.Expiry;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.function.Predicate;
-import io.minidote.crdt.StringValue;
+import org.jspecify.annotations.Nullable;
 
 /// The data as a replica with some commits must show it at a time.
 ///

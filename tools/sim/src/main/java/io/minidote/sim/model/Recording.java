@@ -1,28 +1,26 @@
 package io.minidote.sim.model;
 
-import io.minidote.clock.VectorClock;
-
-import io.minidote.state.StrongFact;
-
-import io.minidote.transaction.Announcement;
-import java.util.ArrayList;
-import io.minidote.replica.Batch;
-import io.minidote.state.Bucket;
 import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
-import io.minidote.clock.Dot;
 import io.minidote.crdt.Field;
-import io.minidote.clock.HybridTime;
-import io.minidote.replica.Input;
-import java.util.stream.IntStream;
-import io.minidote.replica.Intent;
 import io.minidote.crdt.Key;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.minidote.crdt.Prepared;
+import io.minidote.replica.Batch;
+import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import io.minidote.state.Bucket;
+import io.minidote.state.StrongFact;
+import io.minidote.transaction.Announcement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Notes the operations of a request on their way to the replica. It changes no result.
 public final class Recording implements Writing {

@@ -1,22 +1,19 @@
 package io.minidote.sim.model;
 
-import java.util.List;
-
-import java.util.stream.Stream;
-
-import io.minidote.transaction.Transaction;
-
-import java.util.BitSet;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.DisableWinsFlag;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
-import java.util.Map;
 import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.transaction.Transaction;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// The rule for a reissue: it has the result that its original would have if it arrived now.
 ///

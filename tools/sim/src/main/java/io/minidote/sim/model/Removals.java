@@ -1,29 +1,28 @@
 package io.minidote.sim.model;
 
-import java.time.Duration;
-import io.minidote.broadcast.Role;
-import java.util.TreeSet;
-
-import java.util.ArrayList;
-import java.util.BitSet;
-import io.minidote.crdt.BoundedCounter;
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Role;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
-import io.minidote.transaction.Effect;
 import io.minidote.crdt.Expiry;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.minidote.clock.HybridTime;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import io.minidote.clock.ReplicaId;
 import java.util.Set;
-import java.util.stream.Stream;
-import io.minidote.transaction.Transaction;
 import java.util.TreeMap;
-import io.minidote.clock.VectorClock;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The rules for content that goes although no client has removed it.
 ///

@@ -1,26 +1,24 @@
 package io.minidote.sim.model;
 
-import io.minidote.crdt.JsonDocument;
-
-import java.util.BitSet;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
-import io.minidote.transaction.Effect;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
 import io.minidote.crdt.json.JsonOperation;
+import io.minidote.transaction.Effect;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.Sequence;
 import java.util.Set;
-import io.minidote.crdt.StringValue;
-
-import io.minidote.crdt.RecursiveResetMap.Operation;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the operations of a client on one key to the model.
 ///

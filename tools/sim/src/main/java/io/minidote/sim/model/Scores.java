@@ -1,21 +1,20 @@
 package io.minidote.sim.model;
 
-import java.util.ArrayList;
-import java.math.BigDecimal;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.ScoredSet.Condition;
+import io.minidote.crdt.ScoredSet.Operation;
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import io.minidote.crdt.ScoredSet;
 import java.util.TreeMap;
-
-import io.minidote.crdt.ScoredSet.Condition;
-import io.minidote.crdt.ScoredSet.Operation;
+import org.jspecify.annotations.Nullable;
 
 /// The meaning of a sorted set.
 final class Scores {

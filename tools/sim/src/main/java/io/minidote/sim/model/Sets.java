@@ -1,13 +1,13 @@
 package io.minidote.sim.model;
 
-import io.minidote.crdt.AddWinsSet;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.GrowOnlySet;
-import java.util.List;
-import java.util.function.Predicate;
 import io.minidote.crdt.RemoveWinsSet;
-import java.util.TreeSet;
 import io.minidote.crdt.TwoPhaseSet;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The meanings of the sets without scores.
 final class Sets {

@@ -1,11 +1,11 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamOperation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamOperation;
 
 /// The meaning of the entries of a stream. Its groups count only for its existence.
 final class Streams {

@@ -1,15 +1,14 @@
 package io.minidote.sim.model;
 
-import java.util.Arrays;
-import java.math.BigDecimal;
-import io.minidote.crdt.BitField;
 import io.minidote.base.Bytes;
-import java.util.Comparator;
+import io.minidote.crdt.BitField;
 import io.minidote.crdt.Edit;
-import java.util.function.LongUnaryOperator;
-import java.util.Optional;
-
 import io.minidote.crdt.StringValue.Operation;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /// The meaning of a string: the newest assignment, then the edits, then the increments.
 final class Strings {

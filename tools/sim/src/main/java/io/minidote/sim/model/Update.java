@@ -1,10 +1,10 @@
 package io.minidote.sim.model;
 
-import java.util.Comparator;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
-import org.jspecify.annotations.Nullable;
 import io.minidote.clock.ReplicaId;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /// An operation on one object.
 ///

@@ -1,8 +1,9 @@
-package io.minidote.storage;
+package io.minidote.storage.side;
 
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.ReportsCodec;
+import io.minidote.storage.Disk;
 import java.io.IOException;
 import java.util.NavigableMap;
 import java.util.Optional;

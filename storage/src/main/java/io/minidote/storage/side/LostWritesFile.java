@@ -1,7 +1,8 @@
-package io.minidote.storage;
+package io.minidote.storage.side;
 
 import io.minidote.codec.LostWritesCodec;
 import io.minidote.state.LostWrites;
+import io.minidote.storage.Disk;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -8,7 +8,7 @@ import java.util.function.LongToIntFunction;
 /// The frames of one message.
 ///
 /// @param run the mark of the run to which the event before each of them belongs
-record Portion(List<Frame> frames, int run) {
+record FrameBatch(List<Frame> frames, int run) {
 
     /// Maximum bytes that a frame takes in a message beside its own.
     private static final int FRAME_OVERHEAD = 24;
@@ -17,15 +17,15 @@ record Portion(List<Frame> frames, int run) {
     /// holds wherever the receiver continues in it.
     ///
     /// @param runAt gives the mark of the run of an event
-    static List<Portion> of(Collection<Frame> frames, long mostBytes, LongToIntFunction runAt) {
-        var portions = new ArrayList<Portion>();
+    static List<FrameBatch> of(Collection<Frame> frames, long mostBytes, LongToIntFunction runAt) {
+        var portions = new ArrayList<FrameBatch>();
         var bytes = 0;
         for (var frame : frames) {
             var run = runAt.applyAsInt(frame.first().counter() - 1);
             if (portions.isEmpty()
                     || portions.getLast().run != run
                     || bytes + frame.bytes().length() > mostBytes) {
-                portions.add(new Portion(new ArrayList<>(), run));
+                portions.add(new FrameBatch(new ArrayList<>(), run));
                 bytes = 0;
             }
             portions.getLast().frames.add(frame);

@@ -1,5 +1,7 @@
-package io.minidote.storage;
+package io.minidote.storage.side;
 
+import io.minidote.storage.Checksums;
+import io.minidote.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;

@@ -1,9 +1,11 @@
-package io.minidote.storage;
+package io.minidote.storage.side;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.storage.Checksums;
+import io.minidote.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
