@@ -55,7 +55,8 @@ module io.minidote.core {
             io.minidote.migration,
             io.minidote.sim;
     exports io.minidote.crdt.registers to
-            io.minidote.doors;
+            io.minidote.doors,
+            io.minidote.sim;
     exports io.minidote.crdt.stream to
             io.minidote.doors,
             io.minidote.sim;
