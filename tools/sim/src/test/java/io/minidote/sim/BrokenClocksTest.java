@@ -33,7 +33,7 @@ class BrokenClocksTest {
     void momentsFollowTheTimestamps() {
         checker(NO_TRACE)
                 .in(with(Feature.WRONG_CLOCKS))
-                .from(6)
+                .from(23)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -48,9 +48,9 @@ class BrokenClocksTest {
 
     @Test
     void theTimeNeverGoesBack() {
-        checker(NO_TRACE)
-                .in(with(Feature.WRONG_CLOCKS))
-                .from(6)
+        checker("wrong clocks end soon")
+                .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
+                .within(60)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -45,7 +45,7 @@ class BrokenCopiesTest {
 
     @Test
     void aReplicaThatCountsEachNodeAsASite() {
-        P16.notices(
+        P16.from(3).notices(
                 following(rule ->
                         new CopyRule(
                                 rule.site(),

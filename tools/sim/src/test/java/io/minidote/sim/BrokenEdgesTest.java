@@ -81,7 +81,7 @@ class BrokenEdgesTest {
     void edgeThatRestartsAsANewReplicaIsNoticed() {
         checker("P8 available")
                 .in(with(Feature.EDGES, Feature.CRASHES))
-                .from(3)
+                .from(4)
                 .notices(
                         breakingEdges(real ->
                                 new Broken(real) {

@@ -94,7 +94,7 @@ class BrokenFailoverTest {
     void aMergeInPlaceCutsItsDrainShort() {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withMergesInPlace)
-                .from(83)
+                .from(87)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -68,7 +68,7 @@ class BrokenHistoriesTest {
     @Test
     void aReplicaThatAcceptsUpdatesWithoutItsStableEventsIsNoticed() {
         in(Script.ADMITS)
-                .notices((self, settings, saved) ->
+                .from(2).notices((self, settings, saved) ->
                         Subject.real(self, settings.with(Release.LEVEL_SEVEN), saved));
     }
 

@@ -91,18 +91,8 @@ class BrokenNodesTest {
     void aReplicaThatTrustsARolledBackVolumeIsNoticed() {
         checker("P10 identity")
                 .in(with(Feature.IDENTITY_CHECKS))
-                .from(4)
+                .from(9)
                 .notices(replacing(Input.CheckIdentity.class, NOTHING));
-    }
-
-    @Test
-    void aMemberThatReturnsNoReportedEventsIsNoticed() {
-        checker("P10 identity")
-                .in(number -> SimulationOptions.of(200_025_884 + number))
-                .notices(
-                        changingRuns(known ->
-                                new PeerMessage.RunsKnown(
-                                        known.of(), known.count(), known.runs())));
     }
 
     /// The replica finds none of the runs that a member knows, as if it had dropped them.

@@ -172,7 +172,7 @@ class BrokenReadsTest {
     @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
         checker("P8 available")
-                .from(6)
+                .from(12)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

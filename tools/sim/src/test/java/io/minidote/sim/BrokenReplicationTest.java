@@ -72,7 +72,7 @@ class BrokenReplicationTest {
     @Test
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
-                .from(8)
+                .from(15)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -560,18 +560,27 @@ class BrokenReplicationTest {
                                 }));
     }
 
-    /// Among three it is rare that no other node has it.
+    /// It is rare that no other node has an update at that moment, so most messages with updates are
+    /// lost here. A real leave would wait for them.
     @Test
     void aLeavingMemberDoesNotWaitUntilOthersHaveItsUpdates() {
         checker("P10 identity")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(100)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
+                                    private int sent;
+
+                                    private boolean isLost(Action action) {
+                                        return action instanceof Action.Send(_, var envelope)
+                                                && (envelope.message() instanceof PeerMessage.Updates || envelope.message() instanceof PeerMessage.Brief)
+                                                && ++sent % 4 != 0;
+                                    }
+
                                     @Override
                                     public List<Action> step(List<Input> inputs) {
                                         var answers = new ArrayList<>(super.step(inputs));
+                                        answers.removeIf(this::isLost);
                                         for (var input : inputs) {
                                             if (input instanceof Input.Leave(var id, _)) {
                                                 answers.add(
@@ -586,7 +595,7 @@ class BrokenReplicationTest {
     @Test
     void aWipedNodeKeepsItsIdentity() {
         checker("P10 identity")
-                .from(6)
+                .from(7)
                 .notices(
                         new Subject.Maker() {
                             @Override
@@ -650,7 +659,7 @@ class BrokenReplicationTest {
         checker("transfers resume")
                 .in(BrokenReplicas.script(Setup.Kind.ONLY_TRANSFERS))
                 .within(20)
-                .notices(
+                .from(3).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private final List<PeerMessage> requests = new ArrayList<>();

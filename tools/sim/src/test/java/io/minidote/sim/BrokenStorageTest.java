@@ -33,7 +33,7 @@ class BrokenStorageTest {
 
     @Test
     void answersAndMessagesLeaveBeforeTheyAreOnDisk() {
-        checker("P6 durable").from(3).notices(hasty());
+        checker("P6 durable").from(10).notices(hasty());
     }
 
     @Test

@@ -67,7 +67,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(23)
+        SEARCH.from(25)
                 .notices(
                         new Subject.Maker() {
                             @Override
@@ -85,7 +85,7 @@ class BrokenStrongTest {
 
     @Test
     void lockIsRefusedWithoutAnEntry() {
-        SEARCH.from(11)
+        SEARCH.from(14)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

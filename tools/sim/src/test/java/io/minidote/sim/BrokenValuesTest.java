@@ -162,7 +162,7 @@ class BrokenValuesTest {
     @Test
     void whatLostIsListedAgain() {
         checker("each loss listed once")
-                .from(15)
+                .from(16)
                 .notices(
                         listing(lost ->
                                 lost.stream()
