@@ -55,6 +55,9 @@ final class TimeHandler {
                             context.accepts(from, Capability.MAJORITY_TIME)
                                     ? theirs
                                     : new PeerMessage.TimeOfDay(theirs.clock(), Optional.empty()));
+            if (!context.antiEntropy().reported(from).isEmpty()) {
+            context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
+            }
         }
     }
 
@@ -72,7 +75,8 @@ final class TimeHandler {
         }
     }
 
-    /// Until members are there that can admit a successor, this replica serves, and sends nothing.
+    /// Follows the report of a hub, which shows that a donor is there. Until the members can also admit a
+    /// successor, this replica serves, and sends nothing.
     private void startOver(Instant wrongTime) {
         if (context.settings.isEdge()
                 ? context.uplink().isPresent()
@@ -90,7 +94,6 @@ final class TimeHandler {
         }
         nextLook = context.time.steady().plus(context.time.greetings(1));
         storeFloor(context.time.greetings(STORE_AFTER));
-        context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
         var clocks = context.time.machines();
         var isAhead = clocks.correction().plus(context.settings.maxDrift()).isNegative();
         if (isAhead && !clocks.isAgreed()

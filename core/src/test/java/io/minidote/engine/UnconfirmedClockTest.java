@@ -241,6 +241,21 @@ class UnconfirmedClockTest {
     }
 
     @Test
+    void nodeWhoseOnlyPeerHasLostItsDiskKeepsItsData() {
+        cluster = Cluster.running("a", "c");
+        links = new EdgeLinks(cluster);
+        create(Kind.COUNTER, DAY);
+        var c = startAlone("c", DAY.multipliedBy(2));
+        c.update(Kind.COUNTER.write.apply(4));
+        cluster.wipe("a", 99);
+        c.ahead = Duration.ZERO;
+        heal(c);
+        links.pass(15_000);
+        assertThat(c.startOver).isFalse();
+        assertThat(shown(Kind.COUNTER)).startsWith("4 until");
+    }
+
+    @Test
     void keyThatHasReallyExpiredBeginsAnewAndTheReplicaStays() {
         create(Kind.COUNTER, Duration.ofSeconds(5));
         var c = startAlone("c", Duration.ZERO);

@@ -108,6 +108,10 @@ public final class UnconfirmedExpiries {
     public void heard(ReplicaId peer, PeerMessage.TimeOfDay theirs) {
         reported.put(peer, theirs.agreed().orElse(theirs.clock()));
         reported.keySet().removeIf(context.membership()::isForgotten);
+        if (recorded != null
+                && recorded.counter() <= context.antiEntropy().reported(peer).get(context.self)) {
+            recorded = null; // the updates have left, so nothing is left to prevent
+        }
     }
 
     /// The recorded time, if it has turned out to lie in the future, and another hub remains that
@@ -122,11 +126,11 @@ public final class UnconfirmedExpiries {
                 : Optional.empty();
     }
 
-    /// Whether a peer gets no data. A new replica has no content to lose, and reports no time until
-    /// it has data.
+    /// Whether a peer gets no data. A new replica has no content to lose, and may have no other
+    /// donor.
     boolean withholdsFrom(ReplicaId peer) {
         var latest = unstable();
-        if (latest == null) {
+        if (latest == null || context.antiEntropy().reported(peer).isEmpty()) {
             return false;
         }
         if (context.time.machines().isAgreed() || wrongTime().isPresent()) {
@@ -134,8 +138,7 @@ public final class UnconfirmedExpiries {
         }
         var theirs = reported.get(peer);
         return theirs == null
-                ? !context.antiEntropy().known(peer.name()).isEmpty()
-                : isFarAfter(latest.time(), theirs) && !isFarAfter(latestOfOthers(), theirs);
+                || isFarAfter(latest.time(), theirs) && !isFarAfter(latestOfOthers(), theirs);
     }
 
     /// A peer with a clock before this time has lost its date, and proves nothing.
