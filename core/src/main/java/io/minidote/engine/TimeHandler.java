@@ -56,7 +56,7 @@ final class TimeHandler {
                                     ? theirs
                                     : new PeerMessage.TimeOfDay(theirs.clock(), Optional.empty()));
             if (!context.antiEntropy().reported(from).isEmpty()) {
-            context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
+                context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
             }
         }
     }
@@ -75,8 +75,8 @@ final class TimeHandler {
         }
     }
 
-    /// Follows the report of a hub, which shows that a donor is there. Until the members can also admit a
-    /// successor, this replica serves, and sends nothing.
+    /// Follows the report of a hub, which shows that a donor is there. Until the members can also
+    /// admit a successor, this replica serves, and sends nothing.
     private void startOver(Instant wrongTime) {
         if (context.settings.isEdge()
                 ? context.uplink().isPresent()

@@ -51,6 +51,7 @@ class BrokenClocksTest {
         checker("wrong clocks end soon")
                 .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
                 .within(60)
+                .from(15)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

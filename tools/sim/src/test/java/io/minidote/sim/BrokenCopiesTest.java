@@ -45,13 +45,14 @@ class BrokenCopiesTest {
 
     @Test
     void aReplicaThatCountsEachNodeAsASite() {
-        P16.from(3).notices(
-                following(rule ->
-                        new CopyRule(
-                                rule.site(),
-                                Math.max(rule.copies(), rule.sites()),
-                                1,
-                                rule.timeout())));
+        P16.from(3)
+                .notices(
+                        following(rule ->
+                                new CopyRule(
+                                        rule.site(),
+                                        Math.max(rule.copies(), rule.sites()),
+                                        1,
+                                        rule.timeout())));
     }
 
     @Test

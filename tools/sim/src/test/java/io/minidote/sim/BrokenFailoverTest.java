@@ -61,7 +61,7 @@ class BrokenFailoverTest {
     @Test
     void aNodeServesWithoutCatchingUp() {
         isNoticed(
-                7,
+                30,
                 input ->
                         input instanceof Input.CatchUp(var settings)
                                 ? new Input.CatchUp(

@@ -68,7 +68,8 @@ class BrokenHistoriesTest {
     @Test
     void aReplicaThatAcceptsUpdatesWithoutItsStableEventsIsNoticed() {
         in(Script.ADMITS)
-                .from(2).notices((self, settings, saved) ->
+                .from(2)
+                .notices((self, settings, saved) ->
                         Subject.real(self, settings.with(Release.LEVEL_SEVEN), saved));
     }
 

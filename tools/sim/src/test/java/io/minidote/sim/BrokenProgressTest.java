@@ -91,7 +91,8 @@ class BrokenProgressTest {
     void aNodeThatStartsAloneAwaitsItsMembers() {
         AVAILABLE
                 .in(with(Feature.IDENTITY_CHECKS))
-                .from(5).notices(
+                .from(5)
+                .notices(
                         changing(input ->
                                 input instanceof Input.CheckIdentity
                                         ? new Input.CheckIdentity(Duration.ofHours(1))

@@ -226,9 +226,9 @@ class BrokenReplicationTest {
     /// Among three there are seldom enough others for anything to be left out.
     @Test
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
-        checker("P4 converge")
-                .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(98)
+        checker("one dot, one payload")
+                .in(seed -> new SimulationOptions(seed, 9, 6_000))
+                .from(3)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 
@@ -560,12 +560,13 @@ class BrokenReplicationTest {
                                 }));
     }
 
-    /// It is rare that no other node has an update at that moment, so most messages with updates are
-    /// lost here. A real leave would wait for them.
+    /// It is rare that no other node has an update at that moment, so most messages with updates
+    /// are lost here. A real leave would wait for them.
     @Test
     void aLeavingMemberDoesNotWaitUntilOthersHaveItsUpdates() {
         checker("P10 identity")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
+                .from(4)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -573,7 +574,10 @@ class BrokenReplicationTest {
 
                                     private boolean isLost(Action action) {
                                         return action instanceof Action.Send(_, var envelope)
-                                                && (envelope.message() instanceof PeerMessage.Updates || envelope.message() instanceof PeerMessage.Brief)
+                                                && (envelope.message()
+                                                                instanceof PeerMessage.Updates
+                                                        || envelope.message()
+                                                                instanceof PeerMessage.Brief)
                                                 && ++sent % 4 != 0;
                                     }
 
@@ -659,7 +663,8 @@ class BrokenReplicationTest {
         checker("transfers resume")
                 .in(BrokenReplicas.script(Setup.Kind.ONLY_TRANSFERS))
                 .within(20)
-                .from(3).notices(
+                .from(3)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private final List<PeerMessage> requests = new ArrayList<>();

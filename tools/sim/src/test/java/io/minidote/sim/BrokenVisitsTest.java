@@ -83,7 +83,8 @@ class BrokenVisitsTest {
         checker("stability advances")
                 .in(BrokenReplicas.script(Setup.Kind.ONLY_VISITS))
                 .within(10)
-                .from(1).notices(
+                .from(1)
+                .notices(
                         ignoring(input ->
                                 input instanceof Input.Received(var envelope)
                                         && envelope.message() instanceof PeerMessage.Relayed));
