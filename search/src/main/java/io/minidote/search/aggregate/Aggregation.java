@@ -102,6 +102,10 @@ public final class Aggregation {
     private boolean isDivisible;
     private boolean loadsAll;
     private boolean addsScores;
+
+    /// redis-py names this scorer in each aggregation. It matters only if scores are added.
+    private boolean namesTfIdf;
+
     private long orderedRows = -1;
     private int cursorCount;
     private Duration cursorIdle = LONGEST_IDLE;
@@ -121,6 +125,9 @@ public final class Aggregation {
             var name = Objects.requireNonNull(distance.name());
             load(Column.of(definition, name, name));
         }
+        if (addsScores && namesTfIdf) {
+            throw SearchException.unsupported("SCORER TFIDF");
+        }
         if (addsScores) {
             properties.add(Pipeline.SCORE);
         }
@@ -139,6 +146,13 @@ public final class Aggregation {
         var option = in.keyword("FT.AGGREGATE");
         switch (option) {
             case "ADDSCORES" -> addsScores = true;
+            case "SCORER" -> {
+                if (in.take("TFIDF")) {
+                    namesTfIdf = true;
+                } else {
+                    options.read(option, in);
+                }
+            }
             case "LOAD" -> {
                 var all = in.take("*");
                 var columns =
