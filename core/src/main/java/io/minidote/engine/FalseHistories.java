@@ -153,7 +153,7 @@ final class FalseHistories {
     /// Asks a peer for its last runs, unless they have arrived. A replica that knows no run need
     /// not ask: a peer with another history knows one.
     private void ask(ReplicaId peer) {
-        if (!compared.contains(peer) && reads(peer)) {
+        if (!compared.contains(peer) && areRead()) {
             var own = lastRuns(true);
             if (own.marks().isEmpty()) {
                 compared.add(peer);
@@ -170,7 +170,7 @@ final class FalseHistories {
     }
 
     boolean awaitsAnswerOf(ReplicaId peer) {
-        return !compared.contains(peer) && reads(peer) && isHeard(peer);
+        return !compared.contains(peer) && areRead() && isHeard(peer);
     }
 
     /// A connection has begun or ended.
@@ -230,7 +230,7 @@ final class FalseHistories {
     private void tell(ReplicaId peer, Conflict conflict) {
         var membership = context.membership();
         var isForEdge = membership.isOrWasEdge(peer) && !context.settings.isEdge();
-        if (!reads(peer) || context.life.hasEnded() || isForEdge && !speaksForHubs()) {
+        if (!areRead() || context.life.hasEnded() || isForEdge && !speaksForHubs()) {
             return;
         }
         var origin = conflict.at().replica();
@@ -341,11 +341,10 @@ final class FalseHistories {
         return !context.time.steady().isBefore(at.plus(context.time.greetings(LAPSE)));
     }
 
-    /// A replica that is no member here has announced nothing here. It reads the messages if the
-    /// cluster admits no earlier release.
-    private boolean reads(ReplicaId peer) {
-        return context.accepts(peer, Capability.CHAINED_BATCHES)
-                || Capability.CHAINED_BATCHES.isIn(context.state.level());
+    /// Whether all peers read the messages. Their own announcements don't tell: while a level is
+    /// held, a peer may have gone back to its earlier release.
+    private boolean areRead() {
+        return Capability.CHAINED_BATCHES.isIn(context.state.level());
     }
 
     // --- status

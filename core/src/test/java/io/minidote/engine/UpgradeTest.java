@@ -3,6 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
@@ -16,6 +17,8 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.state.View;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -282,6 +285,33 @@ class UpgradeTest {
         assertThat(cluster.machine("b").published).extracting(View::level).containsOnly(1);
         upgrade(cluster, "a");
         assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
+    }
+
+    @Test
+    void aMemberThatHasGoneBackUnderAHoldGetsNoNewMessage() {
+        var cluster = ofRelease(Release.LEVEL_SEVEN, "a", "b", "c");
+        upgrade(cluster, "a");
+        cluster.machine("a").ask(id -> new Input.ChangeLevelHold(id, true));
+        upgrade(cluster, "b", "c");
+        run(cluster, "b", Release.LEVEL_SEVEN);
+        var sent = new ArrayList<PeerMessage>();
+        cluster.fate =
+                message -> {
+                    if (message.to().equals("b")) {
+                        sent.add(message.content());
+                    }
+                    return List.of(message);
+                };
+        cluster.introduce("a", "b");
+        cluster.machine("a").update(RemovalScenario.increment(1));
+        cluster.settle();
+
+        assertThat(levels(cluster)).containsOnly(7);
+        assertThat(sent).noneMatch(PeerMessage.LastRuns.class::isInstance);
+        assertThat(sent)
+                .filteredOn(PeerMessage.Updates.class::isInstance)
+                .isNotEmpty()
+                .allMatch(it -> ((PeerMessage.Updates) it).run() == PeerMessage.NO_RUN);
     }
 
     @Test

@@ -633,7 +633,9 @@ public final class ReplicaContext {
 
         @Override
         public int runAt(ReplicaId peer, ReplicaId origin, long counter) {
-            return accepts(peer, Capability.CHAINED_BATCHES)
+            // While a level is held, a peer that has announced more may have gone back.
+            return Capability.CHAINED_BATCHES.isIn(state.level())
+                            && accepts(peer, Capability.CHAINED_BATCHES)
                     ? originRuns.markAt(origin, counter)
                     : PeerMessage.NO_RUN;
         }
