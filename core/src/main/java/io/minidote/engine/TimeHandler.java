@@ -75,12 +75,16 @@ final class TimeHandler {
         }
     }
 
-    /// Follows the report of a hub, which shows that a donor is there. A successor serves only when all
-    /// members have retired this replica. While one is absent, this one serves, and sends nothing.
+    /// Follows the report of a hub, which shows that a donor is there. A successor serves only when
+    /// all members have retired this replica. While one is absent, this one serves, and sends
+    /// nothing.
     private void startOver(Instant wrongTime) {
         if (context.settings.isEdge()
                 ? context.uplink().isPresent()
-                : context.membership().remaining().stream().allMatch(member -> member.equals(context.self) || context.removalDecision.isAlive(member))) {
+                : context.membership().remaining().stream()
+                        .allMatch(member ->
+                                member.equals(context.self)
+                                        || context.removalDecision.isAlive(member))) {
             context.life.startOver(
                     ("its clock showed %s too early, and it has overwritten keys that only looked"
                                     + " expired")

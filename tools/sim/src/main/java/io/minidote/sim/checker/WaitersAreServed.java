@@ -1,14 +1,17 @@
 package io.minidote.sim.checker;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.sim.workload.Pile;
+import io.minidote.state.View;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// While a client waits for an element of the [Pile], the views of its replica show none.
+/// While a client waits for an element of the [Pile], the views of its replica show none. Only a
+/// view with all logged transactions tells: another one may lack the removal for that client.
 public final class WaitersAreServed extends Checker {
 
     /// By then a request that was asked has reached the replica.
@@ -19,6 +22,9 @@ public final class WaitersAreServed extends Checker {
 
     /// The replicas that show something that could be taken.
     private final Set<ReplicaId> showing = new HashSet<>();
+
+    /// The latest event in the log of each replica.
+    private final Map<ReplicaId, Dot> logged = new HashMap<>(); // never iterated
 
     public WaitersAreServed() {
         super("waiters are served");
@@ -31,7 +37,12 @@ public final class WaitersAreServed extends Checker {
                     waitingAt(at).put(request.number(), request);
             case Event.Answered(var at, var request, _, _) ->
                     waitingAt(at).remove(request.number());
-            case Event.Published(var at, var view) when view.read(Pile.THERE).exists() ->
+            case Event.Appended(var at, var tagged) -> {
+                logged.put(at, tagged.last());
+                showing.remove(at);
+            }
+            case Event.Published(var at, var view)
+                    when view.read(Pile.THERE).exists() && hasAllLogged(at, view) ->
                     showing.add(at);
             case Event.Published(var at, _) -> showing.remove(at);
             case Event.Stepped(var at, var micros, _, _) -> {
@@ -46,6 +57,11 @@ public final class WaitersAreServed extends Checker {
             }
             default -> {}
         }
+    }
+
+    private boolean hasAllLogged(ReplicaId at, View view) {
+        var last = logged.get(at);
+        return last == null || view.clock().contains(last);
     }
 
     private Map<Long, Event.Request> waitingAt(ReplicaId at) {
