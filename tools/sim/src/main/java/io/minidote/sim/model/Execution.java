@@ -60,7 +60,7 @@ public record Execution(
         }
         var last = new LinkedHashMap<Location, Step>();
         steps.stream()
-                .filter(step -> step.key.type() != Expiry.TYPE)
+                .filter(step -> step.key.type() != Expiry.TYPE && step.effect != null)
                 .forEach(step -> last.put(step.location(), step));
         return !logged.stream().allMatch(Removals::needsNoClient)
                 || last.values().stream().allMatch(step -> isLogged(step, logged));
