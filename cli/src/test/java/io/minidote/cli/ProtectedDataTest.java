@@ -133,6 +133,17 @@ class ProtectedDataTest {
     }
 
     @Test
+    void aRestoreBringsNoDeletedUserBackBehindAPasswordInTheSettings() throws IOException {
+        var port = withPassword().port(0, 0);
+        var admin = closing(Peer.at(port));
+        admin.run("AUTH secret; SET token t; ACL SETUSER gone on >pw ~* +@all");
+        succeeds(at(port, "backup", file, login));
+        admin.run("ACL DELUSER gone");
+        succeeds(at(port, "restore", file, login));
+        assertThat(admin.run("ACL USERS").texts()).containsExactly("default");
+    }
+
+    @Test
     void aPasswordInTheSettingsIsMissedAtAnOpenNode() throws IOException {
         var old = withPassword().port(0, 0);
         succeeds(at(old, "backup", "--users", file, login));

@@ -60,7 +60,7 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--users",
             negatable = true,
             description =
-                    "Save the users or fail, or leave them out (default: save them if you may list them).")
+                    "--users saves the users or fails, and --no-users leaves them out (default: save them if you may list them).")
     private @Nullable Boolean users;
 
     @Option(names = Shards.ONE_SHARD, description = "Save only the shard of the node.")

@@ -69,7 +69,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--users",
             negatable = true,
             description =
-                    "Restore the users, and with --flush delete the others; or leave them (default: restore them if the database has none).")
+                    "--users restores the users, and with --flush deletes the others; --no-users leaves them (default: restore them if the database has none).")
     private @Nullable Boolean users;
 
     @Option(

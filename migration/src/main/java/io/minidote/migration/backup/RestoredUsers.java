@@ -35,6 +35,7 @@ final class RestoredUsers {
     private final Shards.Member shard;
     private final UserList present;
     private final Protection protection;
+    private final boolean isInUse;
     private final List<List<String>> requests = new ArrayList<>();
 
     private Target login;
@@ -46,11 +47,21 @@ final class RestoredUsers {
         present = UserList.of(shard.connection().call("ACL", "LIST"));
         hasTemporary = present.rules().remove(TEMPORARY) != null;
         protection = Protection.of(login);
+        isInUse =
+                protection == Protection.LOGIN
+                        && present.isUntouched()
+                        && !hasTemporary
+                        && shard.connection()
+                                .call("INFO", "keyspace")
+                                .orFail()
+                                .text()
+                                .contains("keys=");
     }
 
-    /// Whether the shard has no users that a restore could replace.
+    /// Whether the shard has no users that a restore could replace. One that has keys behind the
+    /// password of its settings is in use, and may have deleted the saved users on purpose.
     boolean areUntouched() {
-        return present.isUntouched();
+        return present.isUntouched() && !isInUse;
     }
 
     /// Checks rights and rules, and plans the restore of the users. The request for the
