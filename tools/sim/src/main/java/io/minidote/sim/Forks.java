@@ -187,6 +187,7 @@ final class Forks {
     private void admitThroughCopy(SimulatedNode hub) {
         var copy = hub.disk().copy(chance.seed());
         turn(nodes.without(hub));
+        run.tally.add(Count.RECEIVER_ROLLED_BACK);
         restore(hub, copy);
         cutAllBut(hub, List.of());
         turn(List.of(hub));
@@ -330,7 +331,6 @@ final class Forks {
     private void rebuild(List<ReplicaId> side) {
         for (var node : nodes) {
             if (side.contains(node.self())) {
-                run.tally.add(Count.REBUILT_AFTER_FORK);
                 operator.depart(node, Operator.Departure.REBUILD, Duration.ofSeconds(1));
             }
         }
