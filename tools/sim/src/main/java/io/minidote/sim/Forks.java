@@ -331,6 +331,7 @@ final class Forks {
     private void rebuild(List<ReplicaId> side) {
         for (var node : nodes) {
             if (side.contains(node.self())) {
+                run.tally.add(Count.REBUILT_AFTER_FORK);
                 operator.depart(node, Operator.Departure.REBUILD, Duration.ofSeconds(1));
             }
         }
