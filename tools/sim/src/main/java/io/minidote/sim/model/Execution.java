@@ -54,16 +54,19 @@ public record Execution(
     boolean fits(List<Effect<?, ?, ?>> logged) {
         var keys = steps.stream().map(Step::location).collect(Collectors.toSet());
         if (!logged.stream().allMatch(effect -> keys.contains(Location.of(effect.key())))
-                || logged.isEmpty()
-                || steps.stream().allMatch(step -> step.effect == null)) {
+                || logged.stream().noneMatch(effect -> changes(Location.of(effect.key())))) {
             return false;
         }
         var last = new LinkedHashMap<Location, Step>();
         steps.stream()
-                .filter(step -> step.key.type() != Expiry.TYPE && step.effect != null)
+                .filter(step -> step.key.type() != Expiry.TYPE)
                 .forEach(step -> last.put(step.location(), step));
         return !logged.stream().allMatch(Removals::needsNoClient)
                 || last.values().stream().allMatch(step -> isLogged(step, logged));
+    }
+
+    private boolean changes(Location key) {
+        return steps.stream().anyMatch(step -> step.effect != null && step.location().equals(key));
     }
 
     private static boolean isLogged(Step step, List<Effect<?, ?, ?>> logged) {
