@@ -129,7 +129,7 @@ class DrawnFeaturesTest {
     void aReplayThatDropsUnstableMetadataIsNoticed() {
         checker("P4 converge")
                 .in(with(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS))
-                .from(58)
+                .from(113)
                 .notices(
                         BrokenReplicas.breaking(real ->
                                 new BrokenReplicas.Broken(real) {

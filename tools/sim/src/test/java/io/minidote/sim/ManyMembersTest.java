@@ -18,6 +18,7 @@ class ManyMembersTest {
     void eachGetsTheStateAsSoonAsThereIsRoom() {
         var chance = new Chance(1);
         var run = new Run(Checkers.all(), Setup.PLAIN);
+        run.isCalm = true; // otherwise a disk may be filled during its merge
         var network = new Network(run, chance.split(), chance.split(), Subject::real);
         var nodes = new Nodes(NODES, run, network, chance.split(), Subject::real);
         nodes.forEach(node -> run.agenda.in(0, node::start));
