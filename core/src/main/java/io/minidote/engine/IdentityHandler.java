@@ -1,7 +1,7 @@
 package io.minidote.engine;
 
-import io.minidote.broadcast.Role;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.LastWriterWinsRegister;

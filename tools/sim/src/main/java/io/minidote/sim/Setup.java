@@ -14,7 +14,6 @@ import io.minidote.sim.checker.TransfersResume;
 import io.minidote.sim.checker.WaitersAreServed;
 import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.random.Chance;
-import io.minidote.sim.random.LargeKeyChanges;
 import io.minidote.state.MemoryLimit;
 import java.util.ArrayList;
 import java.util.EnumSet;
