@@ -29,6 +29,7 @@
     </scm>
 
     <modules>
+        <module>crdt</module>
         <module>core</module>
         <module>lua</module>
         <module>storage</module>
@@ -76,7 +77,7 @@
         <test.collector>-XX:+UseSerialGC -Xmn96m ${test.pages} -XX:MarkSweepDeadRatio=0 -XX:MarkSweepAlwaysCompactCount=1</test.collector>
         <!-- Skipped tests name their programs here; the module cli prints the list. -->
         <minidote.missing-programs>${maven.multiModuleProjectDirectory}/target/missing-programs.txt</minidote.missing-programs>
-        <!-- The processor time of each test class, in the modules that use the test classes of core. -->
+        <!-- The processor time of each test class, in the modules that use the test classes of crdt. -->
         <minidote.test-times>${maven.multiModuleProjectDirectory}/target/test-times.txt</minidote.test-times>
 
         <jgroups.version>5.5.7.Final</jgroups.version>
@@ -120,6 +121,17 @@
                 <version>${netty.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
+                <artifactId>minidote-crdt</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.minidote</groupId>
+                <artifactId>minidote-crdt</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
             </dependency>
             <dependency>
                 <groupId>io.minidote</groupId>

@@ -296,7 +296,7 @@
             <dependencies>
                 <dependency>
                     <groupId>io.minidote</groupId>
-                    <artifactId>minidote-core</artifactId>
+                    <artifactId>minidote-crdt</artifactId>
                     <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>

@@ -18,9 +18,8 @@
 
     <dependencies>
         <dependency>
-            <groupId>org.jetbrains.lincheck</groupId>
-            <artifactId>lincheck</artifactId>
-            <scope>test</scope>
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-crdt</artifactId>
         </dependency>
     </dependencies>
 
@@ -39,4 +38,24 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- A build without tests, such as the launcher's, has no jars of tests to depend on. -->
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.minidote</groupId>
+                    <artifactId>minidote-crdt</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -114,6 +114,12 @@
             <dependencies>
                 <dependency>
                     <groupId>io.minidote</groupId>
+                    <artifactId>minidote-crdt</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.minidote</groupId>
                     <artifactId>minidote-core</artifactId>
                     <type>test-jar</type>
                     <scope>test</scope>

@@ -3,12 +3,10 @@
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("module") // those modules are built later
 module io.minidote.core {
+    requires transitive io.minidote.crdt;
     requires static org.jspecify;
 
-    exports io.minidote.base;
-    exports io.minidote.clock;
     exports io.minidote.codec;
-    exports io.minidote.crdt;
     exports io.minidote.limit;
     exports io.minidote.replica;
     exports io.minidote.broadcast to
@@ -19,46 +17,9 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.sim,
             io.minidote.storage;
-    exports io.minidote.budget to
-            io.minidote.cli,
-            io.minidote.doors,
-            io.minidote.http,
-            io.minidote.migration,
-            io.minidote.node,
-            io.minidote.search;
     exports io.minidote.comparison to
             io.minidote.http,
             io.minidote.node,
-            io.minidote.sim;
-    exports io.minidote.crdt.dots to
-            io.minidote.benchmark,
-            io.minidote.doors,
-            io.minidote.http,
-            io.minidote.sim;
-    exports io.minidote.crdt.entries to
-            io.minidote.doors,
-            io.minidote.sim;
-    exports io.minidote.crdt.json to
-            io.minidote.doors,
-            io.minidote.http,
-            io.minidote.node,
-            io.minidote.search,
-            io.minidote.sim,
-            io.minidote.torture;
-    exports io.minidote.crdt.json.path to
-            io.minidote.doors,
-            io.minidote.http,
-            io.minidote.node,
-            io.minidote.search;
-    exports io.minidote.crdt.pieces to
-            io.minidote.doors,
-            io.minidote.migration,
-            io.minidote.sim;
-    exports io.minidote.crdt.registers to
-            io.minidote.doors,
-            io.minidote.sim;
-    exports io.minidote.crdt.stream to
-            io.minidote.doors,
             io.minidote.sim;
     exports io.minidote.engine to
             io.minidote.node,
@@ -73,13 +34,6 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.node,
             io.minidote.storage;
-    exports io.minidote.json to
-            io.minidote.doors,
-            io.minidote.http,
-            io.minidote.node,
-            io.minidote.search,
-            io.minidote.sim,
-            io.minidote.torture;
     exports io.minidote.life to
             io.minidote.node,
             io.minidote.sim;

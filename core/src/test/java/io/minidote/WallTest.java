@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The wall around the core: it decides, and the world stays outside.
 ///
@@ -23,7 +25,6 @@ import org.junit.jupiter.api.Test;
 class WallTest {
 
     private static final Path BUILD = Path.of(System.getProperty("minidote.build", "target"));
-    private static final Path CORE = BUILD.resolve("classes");
 
     /// As they stand in class files, also inside descriptors.
     private static final Pattern FORBIDDEN_TYPE =
@@ -54,10 +55,12 @@ class WallTest {
                     "java/util/Map",
                     List.of("of", "copyOf", "ofEntries"));
 
-    @Test
-    void coreNamesNothingOfTheWorldOutside() throws IOException {
-        assertThat(classes(CORE)).hasSizeGreaterThan(50);
-        assertThat(offences(CORE)).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "core"})
+    void moduleNamesNothingOfTheWorldOutside(String module) throws IOException {
+        var folder = Path.of("..", module).resolve(BUILD).resolve("classes");
+        assertThat(classes(folder)).hasSizeGreaterThan(50);
+        assertThat(offences(folder)).isEmpty();
     }
 
     /// Lest the wall be a painting: it sees each kind of offence in classes that commit it.

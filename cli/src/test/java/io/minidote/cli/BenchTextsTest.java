@@ -104,7 +104,7 @@ class BenchTextsTest {
         var text = new StringBuilder();
         for (var line :
                 Files.readAllLines(
-                        Path.of("../core/src/test/traces/automerge-paper-beginning.txt"))) {
+                        Path.of("../crdt/src/test/traces/automerge-paper-beginning.txt"))) {
             if (!line.startsWith("#")) {
                 var parts = line.split(" ", 3);
                 var at = Integer.parseInt(parts[0]);

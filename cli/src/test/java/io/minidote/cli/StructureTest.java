@@ -30,7 +30,7 @@ class StructureTest {
     private static final int MOST_FILES_OF_CRDT = 78;
 
     private static final List<String> SERVER =
-            List.of("core", "lua", "storage", "node", "doors", "http");
+            List.of("crdt", "core", "lua", "storage", "node", "doors", "http");
 
     /// The Java API has released these names, or names them in its signatures.
     private static final Set<String> REPEATED = Set.of("Fields", "Transaction");

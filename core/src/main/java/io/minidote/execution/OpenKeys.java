@@ -6,6 +6,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.draft.Draft;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;

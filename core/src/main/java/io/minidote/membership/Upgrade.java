@@ -60,7 +60,7 @@ public record Upgrade(
         LevelHold hold) {
 
     /// The format level of this release. The first release has 0.
-    public static final int LEVEL = Capability.CHAINED_BATCHES.level();
+    public static final int LEVEL = Capability.NEWEST_LEVEL;
 
     /// Holds the announcements; reserved for them.
     public static final Bytes BUCKET = Bytes.of("minidote:releases");

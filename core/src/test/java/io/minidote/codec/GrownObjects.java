@@ -48,7 +48,7 @@ final class GrownObjects {
             DataType<S, O, E> type, Layout layout, int... rounds) {
         var objects = Objects.in(layout);
         for (var count : rounds) {
-            objects.put(new Key<>(Images.BUCKET, Bytes.of(count), type), grow(type, count));
+            objects.put(new Key<>(SavedChunks.BUCKET, Bytes.of(count), type), grow(type, count));
         }
         return objects.build();
     }

@@ -36,23 +36,23 @@ class ImageChunksTest {
     @MethodSource("types")
     void objectsOfAnySizeLoadIntoEitherLayout(DataType<?, ?, ?> type) {
         var objects = GrownObjects.of(type, Layout.TABLES, 1, 3, 40, 400);
-        assertThat(objects.size(Images.BUCKET)).isEqualTo(4);
-        var chunks = Images.chunks(objects, 500);
+        assertThat(objects.size(SavedChunks.BUCKET)).isEqualTo(4);
+        var chunks = SavedChunks.chunks(objects, 500);
         assertThat(chunks)
                 .allMatch(chunk -> chunk.length() <= 500 + Layout.TABLES.chunkBytes() / 8);
         for (var layout : List.of(Layout.VALUES, Layout.TABLES)) {
-            var read = Images.read(chunks, new SavedCodec.Reader(layout));
-            assertThat(read.entries(Images.BUCKET))
-                    .containsExactlyElementsOf(objects.entries(Images.BUCKET));
-            assertThat(read.count(Images.BUCKET)).isEqualTo(objects.count(Images.BUCKET));
+            var read = SavedChunks.read(chunks, new SavedCodec.Reader(layout));
+            assertThat(read.entries(SavedChunks.BUCKET))
+                    .containsExactlyElementsOf(objects.entries(SavedChunks.BUCKET));
+            assertThat(read.count(SavedChunks.BUCKET)).isEqualTo(objects.count(SavedChunks.BUCKET));
             if (layout == Layout.TABLES) {
                 assertThat(read.weight()).isLessThanOrEqualTo(objects.weight() * 51 / 50);
             }
         }
         var streamed = new ArrayList<Objects.Entry<?, ?, ?>>();
-        assertThat(Images.read(chunks, SavedCodec.Reader.streaming(streamed::add)).weight())
+        assertThat(SavedChunks.read(chunks, SavedCodec.Reader.streaming(streamed::add)).weight())
                 .isZero();
-        assertThat(streamed).containsExactlyElementsOf(objects.entries(Images.BUCKET));
+        assertThat(streamed).containsExactlyElementsOf(objects.entries(SavedChunks.BUCKET));
     }
 
     @ParameterizedTest
@@ -60,7 +60,7 @@ class ImageChunksTest {
     <S extends Crdt<S, O, E>, O, E> void noPartOfAnImageGrowsWithItsObject(DataType<S, O, E> type) {
         var state =
                 GrownObjects.of(type, Layout.VALUES, 1_500)
-                        .slot(Images.BUCKET, Bytes.of(1_500))
+                        .slot(SavedChunks.BUCKET, Bytes.of(1_500))
                         .get(type);
         // The settled beginning of a string is one value.
         var longestArray = type == StringValue.TYPE ? 128 << 10 : 8 << 10;
@@ -84,7 +84,7 @@ class ImageChunksTest {
 
     @Test
     void stateCannotEndWithinAnObject() {
-        var chunks = Images.chunks(GrownObjects.of(AddWinsSet.TYPE, Layout.VALUES, 100), 1_000);
+        var chunks = SavedChunks.chunks(GrownObjects.of(AddWinsSet.TYPE, Layout.VALUES, 100), 1_000);
         var reader = new SavedCodec.Reader();
         chunks.subList(0, chunks.size() - 1).forEach(reader::accept);
         assertThat(reader.mayEnd()).isFalse();
@@ -93,7 +93,7 @@ class ImageChunksTest {
 
     @Test
     void recordThatComesTwiceIsMalformed() {
-        var chunks = Images.chunks(GrownObjects.of(AddWinsSet.TYPE, Layout.TABLES, 1), 1_000);
+        var chunks = SavedChunks.chunks(GrownObjects.of(AddWinsSet.TYPE, Layout.TABLES, 1), 1_000);
         var reader = new SavedCodec.Reader(Layout.TABLES);
         chunks.forEach(reader::accept);
         assertThat(reader.accept(chunks.getLast())).asString().contains("each object once");
@@ -133,7 +133,7 @@ class ImageChunksTest {
     @Test
     void aLargeObjectOutsideTheScopeTakesNoMemory() {
         var objects = GrownObjects.of(AddWinsSet.TYPE, Layout.VALUES, 3, 2_500, 5_000);
-        var chunks = Images.chunks(objects, 1_000);
+        var chunks = SavedChunks.chunks(objects, 1_000);
         var small = new SavedCodec.Reader(Scope.of(List.of(Bytes.of(3))));
 
         for (var chunk : chunks) {
@@ -141,9 +141,9 @@ class ImageChunksTest {
             assertThat(small.weight()).isLessThan(20_000);
         }
 
-        assertThat(small.finish().view().objects().size(Images.BUCKET)).isOne();
-        var key = new Key<>(Images.BUCKET, Bytes.of(5_000), AddWinsSet.TYPE);
-        var large = Images.read(chunks, new SavedCodec.Reader(Scope.of(List.of(key.key()))));
+        assertThat(small.finish().view().objects().size(SavedChunks.BUCKET)).isOne();
+        var key = new Key<>(SavedChunks.BUCKET, Bytes.of(5_000), AddWinsSet.TYPE);
+        var large = SavedChunks.read(chunks, new SavedCodec.Reader(Scope.of(List.of(key.key()))));
         assertThat(large.get(key).equals(objects.get(key))).isTrue();
     }
 }

@@ -19,11 +19,11 @@ class ImageFuzzTest extends FuzzTarget {
                     .ifPresent(saved -> {
                         var objects = saved.view().objects();
                         var again =
-                                Images.read(
-                                        Images.chunks(objects, 1_000),
+                                SavedChunks.read(
+                                        SavedChunks.chunks(objects, 1_000),
                                         new SavedCodec.Reader(Layout.TABLES));
-                        assertThat(again.count(Images.BUCKET))
-                                .isEqualTo(objects.count(Images.BUCKET));
+                        assertThat(again.count(SavedChunks.BUCKET))
+                                .isEqualTo(objects.count(SavedChunks.BUCKET));
                     });
         }
     }
@@ -35,12 +35,12 @@ class ImageFuzzTest extends FuzzTarget {
             seeds.put(
                     each.type() + "-records",
                     SavedStateFuzzTest.bytes(
-                            Images.chunks(
+                            SavedChunks.chunks(
                                     GrownObjects.of(each.type(), Layout.TABLES, 1, 2), 1_000)));
             seeds.put(
                     each.type() + "-images",
                     SavedStateFuzzTest.bytes(
-                            Images.chunks(
+                            SavedChunks.chunks(
                                     GrownObjects.of(each.type(), Layout.VALUES, 1, 34), 1_000)));
         }
         return seeds;

@@ -197,9 +197,9 @@ class SavedCodecTest {
         fill(values, tables);
         var reader = new SavedCodec.Reader(Layout.TINY);
         var read =
-                Images.read(
+                SavedChunks.read(
                         asImages
-                                ? Images.chunks(tables.build(), 1_000)
+                                ? SavedChunks.chunks(tables.build(), 1_000)
                                 : chunks(saved(values.build())),
                         reader);
         var emptied = read.resume();
@@ -265,7 +265,7 @@ class SavedCodecTest {
                         asImages ? Upgrade.LEVEL : 0,
                         View.NEVER);
         var reader = new SavedCodec.Reader();
-        Images.read(
+        SavedChunks.read(
                 chunks(new SavedState(saved.appends(), atLevel, saved.heads(), saved.time())),
                 reader);
         return reader.finish();

@@ -8,7 +8,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.Images;
+import io.minidote.codec.SavedChunks;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -173,9 +173,9 @@ class KeptObjectsTest {
     @ValueSource(ints = {1, 3})
     void aSnapshotIsReadIntoATable(int replicas) {
         run(replicas, 6_000, 12_000);
-        for (var chunks : List.of(chunks(own), Images.chunks(own.objects(), 10_000))) {
+        for (var chunks : List.of(chunks(own), SavedChunks.chunks(own.objects(), 10_000))) {
             assertThat(chunks).hasSizeGreaterThan(3);
-            var read = Images.read(chunks, new SavedCodec.Reader(Layout.OUTSIDE));
+            var read = SavedChunks.read(chunks, new SavedCodec.Reader(Layout.OUTSIDE));
             assertThat(content(read)).isEqualTo(content(model.objects()));
             assertThat(read.weight()).isLessThan(model.objects().weight());
         }

@@ -23,6 +23,7 @@ class SupportedTypesTest {
 
     private static final Path PAGE = Path.of("../docs/java.md");
     private static final Path API = Path.of("src/main/java/io/minidote/api");
+    private static final Path CRDT = Path.of("../crdt/src/main/java/module-info.java");
     private static final Path CORE = Path.of("../core/src/main/java/module-info.java");
 
     private static final Pattern ROW =
@@ -55,7 +56,7 @@ class SupportedTypesTest {
         var packages =
                 find(ROW, Files.readString(PAGE))
                         .filter(name -> !name.equals(Node.class.getPackageName()));
-        assertThat(find(EXPORTED, Files.readString(CORE)))
+        assertThat(find(EXPORTED, Files.readString(CRDT) + Files.readString(CORE)))
                 .containsExactlyInAnyOrderElementsOf(packages.toList());
     }
 

@@ -21,7 +21,7 @@ import io.minidote.crdt.pieces.CopyState;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.Charges;
-import io.minidote.execution.Draft;
+import io.minidote.crdt.draft.Draft;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.execution.Draft;
+import io.minidote.crdt.draft.Draft;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;

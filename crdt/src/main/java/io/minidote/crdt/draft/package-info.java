@@ -1,0 +1,2 @@
+/// The changes of one transaction to one object, before they become its effects.
+package io.minidote.crdt.draft;

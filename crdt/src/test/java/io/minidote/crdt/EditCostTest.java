@@ -1,0 +1,121 @@
+package io.minidote.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.image.Images;
+import io.minidote.crdt.dots.Stamp;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Random;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Test;
+
+/// The cost of changing a part of a string or a HyperLogLog does not follow the size of the whole.
+class EditCostTest {
+
+    private static final ReplicaId A = new ReplicaId("a", 1);
+    private static final ReplicaId B = new ReplicaId("b", 1);
+
+    private final Random random = new Random(1);
+    private VectorClock clock = VectorClock.EMPTY;
+    private StringValue string = StringValue.EMPTY;
+    private HyperLogLog counted = HyperLogLog.EMPTY;
+
+    /// The bytes that a step allocates on average.
+    static long allocated(int steps, IntConsumer step) {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        var before = threads.getCurrentThreadAllocatedBytes();
+        for (var i = 0; i < steps; i++) {
+            step.accept(i);
+        }
+        return (threads.getCurrentThreadAllocatedBytes() - before) / steps;
+    }
+
+    /// Updates of other keys take the dots in between.
+    private Stamp next(ReplicaId origin) {
+        var dot = new Dot(origin, clock.get(origin) + 1 + random.nextInt(10));
+        var stamp = new Stamp(dot, dot, clock, new HybridTime(1));
+        clock = clock.with(dot);
+        return stamp;
+    }
+
+    private void setBit(ReplicaId origin, long rank, int bits) {
+        var edit = new Edit.SetBit(random.nextInt(bits), random.nextBoolean());
+        string = string.apply(new StringValue.Effect.Edited(edit, rank, List.of()), next(origin));
+    }
+
+    @Test
+    void unstableBitsOfTwoWritersTakeAtMostFourBytes() {
+        for (var i = 1; i <= 30_000; i++) {
+            setBit(i % 2 == 0 ? A : B, i, 1_000);
+        }
+        assertThat(string.weight()).isLessThan(4 * 30_000);
+
+        assertThat(Images.length(StringValue.TYPE, Images.reloaded(StringValue.TYPE, string)))
+                .as("their image")
+                .isLessThan(4 * 30_000);
+    }
+
+    @Test
+    void aReadAppliesOnlyTheEditsSinceTheLastConcurrentOne() {
+        string =
+                string.apply(
+                        new StringValue.Effect.Assign(Bytes.owning(new byte[1 << 20]), List.of()),
+                        next(A));
+        var each =
+                allocated(
+                        20_000,
+                        i -> {
+                            setBit(A, i + 1, 8 << 20);
+                            for (var late = i - 49; i % 50 == 49 && late <= i; late++) {
+                                setBit(B, late + 1, 8 << 20);
+                            }
+                            var _ = string.bytes().at(i);
+                        });
+        assertThat(each).isLessThan(15_000);
+    }
+
+    @Test
+    void anAddCopiesOnePageOfRegisters() {
+        IntConsumer add =
+                _ -> {
+                    var added = Registers.of(List.of(Bytes.of(random.nextLong())));
+                    var stamp = next(A);
+                    counted =
+                            counted.applyStable(
+                                    new HyperLogLog.Effect.Add(added, !counted.exists()),
+                                    stamp,
+                                    clock);
+                    var _ = counted.value();
+                };
+        var _ = allocated(5_000, add);
+        assertThat(allocated(5_000, add)).isLessThan(2_500);
+        assertThat(counted.value()).isBetween(9_700L, 10_300L);
+    }
+
+    @Test
+    void manyStableEditsAreFoldedInStepsBetweenCheapReads() {
+        for (var i = 1; i <= 80_000; i++) {
+            setBit(i % 2 == 0 ? A : B, i, 100_000);
+        }
+        var atOnce = string.stabilize(clock);
+        var value = string.value();
+        var steps = 0;
+        for (; string.isUnstable() && steps < 100; steps++) {
+            string = string.stabilize(clock, new Quota(1_000));
+            if (steps < 10) { // later, few edits remain
+                assertThat(allocated(1, _ -> string.bytes().at(0))).isLessThan(1 << 20);
+            }
+            assertThat(string.value()).isEqualTo(value);
+        }
+        assertThat(steps).isEqualTo(20);
+        assertThat(string).isEqualTo(atOnce);
+    }
+}
