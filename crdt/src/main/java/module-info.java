@@ -1,5 +1,5 @@
-/// The replicated data types as values, with the clocks that order their effects.
-/// Programs see the packages that docs/java.md lists. The others are for Minidote's own modules.
+/// The replicated data types as values, with the clocks that order their effects. Programs see the
+/// packages that docs/java.md lists. The others are for Minidote's own modules.
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("module") // those modules are built later
 module io.minidote.crdt {

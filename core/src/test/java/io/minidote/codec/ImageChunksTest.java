@@ -84,7 +84,8 @@ class ImageChunksTest {
 
     @Test
     void stateCannotEndWithinAnObject() {
-        var chunks = SavedChunks.chunks(GrownObjects.of(AddWinsSet.TYPE, Layout.VALUES, 100), 1_000);
+        var chunks =
+                SavedChunks.chunks(GrownObjects.of(AddWinsSet.TYPE, Layout.VALUES, 100), 1_000);
         var reader = new SavedCodec.Reader();
         chunks.subList(0, chunks.size() - 1).forEach(reader::accept);
         assertThat(reader.mayEnd()).isFalse();

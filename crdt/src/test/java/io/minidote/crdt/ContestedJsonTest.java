@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalWriter;
-import io.minidote.image.Images;
 import io.minidote.crdt.json.JsonOperation;
+import io.minidote.image.Images;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;

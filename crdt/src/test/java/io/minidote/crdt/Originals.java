@@ -52,6 +52,10 @@ final class Originals {
                 };
         var dot = new Dot(new ReplicaId("successor", 1), 1);
         return new Original(
-                past, dot, new Stamp(dot, dot, VectorClock.EMPTY, time), Capability.NEWEST_LEVEL, notes);
+                past,
+                dot,
+                new Stamp(dot, dot, VectorClock.EMPTY, time),
+                Capability.NEWEST_LEVEL,
+                notes);
     }
 }
