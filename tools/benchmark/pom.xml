@@ -16,6 +16,10 @@
     <dependencies>
         <dependency>
             <groupId>io.minidote</groupId>
+            <artifactId>minidote-doors</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
             <artifactId>minidote-local</artifactId>
         </dependency>
         <dependency>

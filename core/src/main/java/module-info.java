@@ -30,6 +30,7 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.sim;
     exports io.minidote.execution to
+            io.minidote.benchmark,
             io.minidote.sim,
             io.minidote.doors,
             io.minidote.node,
@@ -38,6 +39,7 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.sim;
     exports io.minidote.membership to
+            io.minidote.benchmark,
             io.minidote.cli,
             io.minidote.doors,
             io.minidote.http,
@@ -58,6 +60,7 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.search;
     exports io.minidote.state to
+            io.minidote.benchmark,
             io.minidote.cli,
             io.minidote.doors,
             io.minidote.http,

@@ -55,6 +55,7 @@ module io.minidote.crdt {
     exports io.minidote.crdt.sequence to
             io.minidote.core;
     exports io.minidote.crdt.stream to
+            io.minidote.benchmark,
             io.minidote.core,
             io.minidote.doors,
             io.minidote.sim;

@@ -24,6 +24,7 @@ module io.minidote.doors {
     exports io.minidote.doors.redis.backup to
             io.minidote.migration;
     exports io.minidote.doors.redis.data to
+            io.minidote.benchmark,
             io.minidote.http;
     exports io.minidote.doors.redis.ingest to
             io.minidote.migration;
@@ -41,6 +42,7 @@ module io.minidote.doors {
     exports io.minidote.doors.redis.client to
             io.minidote.search;
     exports io.minidote.doors.redis.command to
+            io.minidote.benchmark,
             io.minidote.cli,
             io.minidote.http,
             io.minidote.search;

@@ -3,11 +3,13 @@
 module io.minidote.benchmark {
     requires static org.jspecify;
     requires io.minidote.core;
+    requires io.minidote.doors;
     requires io.minidote.local;
     requires io.minidote.node;
     requires io.minidote.sim;
     requires io.minidote.storage;
     requires java.management;
+    requires jdk.management;
     requires tools.jackson.core;
 
     exports io.minidote.benchmark;

@@ -20,6 +20,7 @@ import io.minidote.benchmark.measurement.Measurement;
 import io.minidote.benchmark.measurement.Memory;
 import io.minidote.benchmark.measurement.Metadata;
 import io.minidote.benchmark.measurement.PacedLatency;
+import io.minidote.benchmark.measurement.Pairs;
 import io.minidote.benchmark.measurement.Parts;
 import io.minidote.benchmark.measurement.Resharding;
 import io.minidote.benchmark.measurement.Searches;
@@ -83,6 +84,7 @@ public final class Bench {
                     new Traffic(),
                     new Lag(),
                     new Healing(),
+                    new Pairs(),
                     new Verify(),
                     new Comparing(),
                     new Counters(),

@@ -66,6 +66,7 @@ import picocli.CommandLine.Spec;
             "  traffic     bytes between three sites, with one node at each and with three",
             "  lag         until an update is visible elsewhere, idle and under load",
             "  healing     two replicas that have each missed a million updates",
+            "  pairs       whether the time of a merge is linear, for all pairs of write commands",
             "  verify      finding one changed value among a million keys, under load",
             "  comparing   three replicas with and without background comparisons",
             "  counters    increments at three replicas, beside Pekko and Hazelcast",

@@ -1,5 +1,6 @@
 package io.minidote.benchmark.workload;
 
+import io.minidote.benchmark.pairs.TypeSteps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,8 +8,8 @@ import java.util.stream.Stream;
 
 /// The part of the measurements that a run makes.
 ///
-/// @param workloads names of workloads, of data sets, and of groups or commands of the sweep; empty
-///   for the usual ones
+/// @param workloads names of workloads, of data sets, of types for the pairs, and of groups or
+///   commands of the sweep; empty for the usual ones
 /// @param depths numbers of steps that a client sends at once; empty for the usual ones
 /// @param programs the servers to compare with; empty for those on the PATH
 /// @param roundTrip between sites
@@ -30,6 +31,7 @@ public record Choice(
         unknown.removeAll(Stream.of(Workload.values()).map(Workload::toString).toList());
         unknown.removeAll(Stream.of(DataSet.values()).map(DataSet::toString).toList());
         unknown.removeAll(Stream.of(SearchPart.values()).map(SearchPart::toString).toList());
+        unknown.removeAll(TypeSteps.all().stream().map(TypeSteps::name).toList());
         for (var group : SweepGroup.all()) {
             unknown.removeIf(group.name()::equals);
             unknown.removeAll(group.rows().stream().map(SweepGroup::command).toList());

@@ -1,0 +1,76 @@
+package io.minidote.benchmark.pairs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.doors.redis.Commands;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Trait;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/// The work of a merge is in proportion to its updates. The work is counted in allocated bytes.
+///
+/// `-Dminidote.types=json,list` chooses types, and `-Dminidote.pair=TEXT` the pairs with that text.
+class PartitionsTest {
+
+    private static final int FEW = Integer.getInteger("minidote.steps", 100);
+
+    /// For four times the steps. Quadratic work approaches 16; the trees grow a little deeper.
+    private static final double MOST = 6.5;
+
+    @TestFactory
+    Stream<DynamicTest> workGrowsWithTheSteps() {
+        var chosen = List.of(System.getProperty("minidote.types", "").split(",", -1));
+        return TypeSteps.all().stream()
+                .filter(type -> chosen.contains(type.name()))
+                .map(type -> DynamicTest.dynamicTest(type.name(), () -> check(type)));
+    }
+
+    private static void check(TypeSteps type) {
+        var partitions = new Partitions(type, Partitions.ALLOCATION);
+        var slow = new ArrayList<String>();
+        for (var pair : partitions.pairs()) {
+            if (pair.toString().contains(System.getProperty("minidote.pair", ""))) {
+                var growth = partitions.growth(pair, FEW, 4 * FEW, 2 * MOST);
+                if (growth > MOST) {
+                    slow.add("%n%4.1f %s".formatted(growth, pair));
+                }
+            }
+        }
+        assertThat(String.join("", slow)).as("the growth of %s", type).isEmpty();
+    }
+
+    @Test
+    void everyStepWritesWithoutAnError() {
+        var wrong = new ArrayList<String>();
+        for (var type : TypeSteps.all()) {
+            var partitions = new Partitions(type, Partitions.ALLOCATION);
+            for (var step : type.steps()) {
+                var site = partitions.sample(step);
+                if (!site.errors.isEmpty() || site.log.size() < 2) {
+                    wrong.add("%s, %s: %s".formatted(type, step, site.errors));
+                }
+            }
+        }
+        assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void everyWriteCommandHasAStep() {
+        var commands =
+                TypeSteps.all().stream()
+                        .flatMap(type -> type.steps().stream())
+                        .flatMap(step -> Stream.of(step.split("; ", -1)))
+                        .toList();
+        assertThat(Commands.ALL)
+                .filteredOn(row -> row.action() instanceof Command.Action.Write)
+                .filteredOn(row -> row.has(Trait.OF_TYPE) || row.group().equals("generic"))
+                .extracting(Command::spoken)
+                .filteredOn(name -> commands.stream().noneMatch(it -> it.startsWith(name + " ")))
+                .isEmpty();
+    }
+}
