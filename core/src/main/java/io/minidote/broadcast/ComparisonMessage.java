@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// A message by which members compare their data. It belongs to format level 2.
+/// A message by which members compare their data.
 ///
 /// One member, the _coordinator_, asks; all participants answer. In a _round_ each participant
 /// holds one view, and is asked about one range of keys and then about the subranges that differ.

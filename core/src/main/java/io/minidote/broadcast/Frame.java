@@ -16,7 +16,7 @@ public record Frame(Dot first, int dots, Bytes bytes) {
     /// No transaction takes more dots than this.
     public static final int MAX_DOTS = 1 << 20;
 
-    /// The same for a transaction in parts, from format level 2 on.
+    /// The same for a transaction in parts.
     public static final int MAX_DOTS_IN_PARTS = 1 << 27;
 
     /// Estimated memory of the objects, maps and expanded clocks around a frame.

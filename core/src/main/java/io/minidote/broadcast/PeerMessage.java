@@ -22,29 +22,6 @@ public sealed interface PeerMessage {
     /// Stands for the mark of a run that the sender does not know, or the receiver can't read.
     int NO_RUN = 0;
 
-    /// Whether the earlier release can read the message. If not, it is sent only to members that
-    /// have announced this release.
-    default boolean isEarlier() {
-        return switch (this) {
-            case Hello _,
-                    AskToJoin _,
-                    Updates _,
-                    Brief _,
-                    Delivered _,
-                    Pull _,
-                    Probe _,
-                    Echo _,
-                    Pruned _,
-                    AskForState _,
-                    State _,
-                    YouAreForgotten _,
-                    AskForRights _,
-                    Refused _ ->
-                    true;
-            default -> false;
-        };
-    }
-
     /// The phase of the sender, if this is a greeting.
     default Optional<Phase> greetsAs() {
         return switch (this) {
@@ -70,8 +47,8 @@ public sealed interface PeerMessage {
     ///   ascending: the lowest is the one it expects to found the cluster
     /// @param clock what the sender has
     /// @param addressee the replica that a sender without a cluster has heard under the receiver's
-    ///   name, or the sender itself if it has heard none. The earlier release names no addressee
-    /// @param role that of the sender. Earlier releases can't read the greeting of an edge
+    ///   name, or the sender itself if it has heard none
+    /// @param role that of the sender
     record Hello(
             Phase phase,
             List<String> configured,
@@ -99,8 +76,7 @@ public sealed interface PeerMessage {
     /// Asks a complete member to broadcast the sender's join.
     ///
     /// @param brings what the sender has from an earlier incarnation, empty for a fresh disk
-    /// @param role that of the sender. Earlier releases can't read the request of an edge, so they
-    ///   never admit it as a hub
+    /// @param role that of the sender
     record AskToJoin(VectorClock brings, Role role) implements PeerMessage {
         public AskToJoin(VectorClock brings) {
             this(brings, Role.HUB);
@@ -111,7 +87,7 @@ public sealed interface PeerMessage {
     ///
     /// @param end whether this ends the answer to a [Pull]
     /// @param isForwarded whether the sender passes them on without having delivered them. It may
-    ///   still drop them, so they count as sent by their origin. Format level 6
+    ///   still drop them, so they count as sent by their origin
     /// @param run the mark of the run to which the event before each frame belongs. Format level 8
     record Updates(ReplicaId origin, List<Frame> frames, boolean end, boolean isForwarded, int run)
             implements PeerMessage {
@@ -161,7 +137,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// A message about routes and reports, from format level 6 on.
+    /// A message about routes and reports.
     sealed interface OfRoutes extends PeerMessage {}
 
     /// Replaces [Delivered], [Contacts] and most greetings between members with sites. It has only
@@ -223,7 +199,7 @@ public sealed interface PeerMessage {
     }
 
     /// The reports of edges that have changed at a hub since the receiver's latest
-    /// [HasEdgeReports]. Format level 7.
+    /// [HasEdgeReports].
     ///
     /// @param isWhole whether these are all that the sender has
     /// @param number that of the latest change
@@ -235,7 +211,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// Confirms the [EdgeReports] up to a number; 0 requests all. Format level 7.
+    /// Confirms the [EdgeReports] up to a number; 0 requests all.
     record HasEdgeReports(long number) implements OfRoutes {}
 
     /// Requests a [Capacity].
@@ -249,7 +225,7 @@ public sealed interface PeerMessage {
     }
 
     /// Requests a [Delivered] at once whenever the receiver has more of `clock` on disk: a client
-    /// of the sender waits for it. Format level 4.
+    /// of the sender waits for it.
     record AskForReport(VectorClock clock) implements PeerMessage {}
 
     /// Upper bounds of the updates that silent replicas can have. Sent to the reachable members
@@ -285,7 +261,7 @@ public sealed interface PeerMessage {
     record Probe(long number) implements PeerMessage {}
 
     /// The events that the sender has delivered or that wait there, of the origins that the
-    /// receiver pushes to it. It precedes each [Echo]. Format level 7.
+    /// receiver pushes to it. It precedes each [Echo].
     record Taken(VectorClock events) implements PeerMessage {}
 
     /// The answer to a [Probe].
@@ -342,7 +318,7 @@ public sealed interface PeerMessage {
     }
 
     /// The answer to the [Accepts] of a forgotten replica, which then decides whether to start over
-    /// now. Format level 7.
+    /// now.
     ///
     /// @param of the forgotten replica
     /// @param isOpen whether its removal is not complete, and can end while it waits
@@ -360,8 +336,8 @@ public sealed interface PeerMessage {
     record AskForRights(Bytes bucket, Bytes key, long n, long known) implements PeerMessage {}
 
     /// The sender accepts the formats of all releases up to `level`. Sent just before an
-    /// [AskToJoin] by a replica that is no member: members announce the same as replicated data.
-    /// The earlier release ignores it. A forgotten replica requests a [Removal] with it.
+    /// [AskToJoin] by a replica that is no member: members announce the same as replicated data. A
+    /// forgotten replica requests a [Removal] with it.
     ///
     /// @param level from 1
     /// @param largest maximum bytes of a transaction that the sender accepts
@@ -395,7 +371,7 @@ public sealed interface PeerMessage {
     /// @param count the number of its events that the sender has
     /// @param runs its latest runs, as it has announced them
     /// @param reported the number of all events that the receiver has reported before its next own
-    ///   event, or 0. Format level 7
+    ///   event, or 0
     record RunsKnown(ReplicaId of, long count, Bytes runs, long reported) implements PeerMessage {
         public RunsKnown(ReplicaId of, long count, Bytes runs) {
             this(of, count, runs, 0);
@@ -423,7 +399,7 @@ public sealed interface PeerMessage {
     record Diverged(Dot at, long count, Bytes runs, boolean isFinding, boolean isMember)
             implements PeerMessage {}
 
-    /// The latest marks of the sender's [HashChains], by origin. Format level 2.
+    /// The latest marks of the sender's [HashChains], by origin.
     record Chains(NavigableMap<ReplicaId, Chain> chains) implements PeerMessage {
         public Chains {
             chains = Collections.unmodifiableNavigableMap(new TreeMap<>(chains));
@@ -496,7 +472,7 @@ public sealed interface PeerMessage {
     record Capacity(long memory, long snapshot) implements PeerMessage {}
 
     /// Whether the sender can serve clients well. A node in trouble sends it twice a second, and
-    /// each healthy member answers. Format level 4.
+    /// each healthy member answers.
     ///
     /// @param redisAddress `host:port` of the sender's Redis port; empty if it has none
     record Health(boolean isHealthy, String redisAddress) implements PeerMessage {}
@@ -504,10 +480,9 @@ public sealed interface PeerMessage {
     /// The refusal of an [AskToJoin]. The receiver asks again later.
     record Refused(String why) implements PeerMessage {}
 
-    /// A message of the consensus library, which the node handles. Format level 2.
+    /// A message of the consensus library, which the node handles.
     record Consensus(Bytes bytes) implements PeerMessage {}
 
-    /// A message about strong requests, between a member and the leader of the group. Format level
-    /// 2.
+    /// A message about strong requests, between a member and the leader of the group.
     record Strong(ReplicaId group, Bytes bytes) implements PeerMessage {}
 }

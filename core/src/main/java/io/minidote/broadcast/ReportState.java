@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// @param floor as in [PeerMessage.Delivered]
 /// @param hears as in [PeerMessage.Delivered]
 /// @param given as in [PeerMessage.Contacts]; present while members are silent
-/// @param stable the sender's stable events, for an edge; empty for a hub. Format level 7
+/// @param stable the sender's stable events, for an edge; empty for a hub
 public record ReportState(
         VectorClock clock,
         VectorClock floor,

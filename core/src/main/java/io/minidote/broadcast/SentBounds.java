@@ -61,7 +61,7 @@ public final class SentBounds {
     private HybridTime neededOfOthers = HybridTime.ZERO;
 
     /// @param before what this replica had when it started: it may have given that to any other
-    /// @param confirms whether a replica can confirm a time: one of an earlier release cannot
+    /// @param confirms whether a replica can confirm a time: only a member can
     /// @param waits whether a replica is given nothing yet for another reason
     public SentBounds(
             VectorClock before, Predicate<ReplicaId> confirms, Predicate<ReplicaId> waits) {

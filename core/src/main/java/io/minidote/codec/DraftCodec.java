@@ -1,7 +1,6 @@
 package io.minidote.codec;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import java.util.ArrayList;
@@ -29,19 +28,10 @@ public final class DraftCodec {
     }
 
     /// Passes the chunks of one or more objects to a sink.
-    ///
-    /// @param level the format level that is in use
-    public static void objects(
-            List<Objects.Entry<?, ?, ?>> objects, int level, SavedCodec.Sink sink) {
-        if (Capability.IMAGES.isIn(level)) {
-            var images = new ImageChunks(SavedCodec.CHUNK_BYTES, sink);
-            objects.forEach(object -> images.write(object));
-            images.flush();
-        } else {
-            var chunks = new ConvertedChunks(SavedCodec.CHUNK_BYTES, sink);
-            objects.forEach(object -> ConvertedChunks.write(object, chunks.next()));
-            chunks.flush();
-        }
+    public static void objects(List<Objects.Entry<?, ?, ?>> objects, SavedCodec.Sink sink) {
+        var images = new ImageChunks(SavedCodec.CHUNK_BYTES, sink);
+        objects.forEach(object -> images.write(object));
+        images.flush();
     }
 
     /// The chunks after the last object.

@@ -77,10 +77,6 @@ public final class GrowingFrame {
         return start.first();
     }
 
-    public boolean hasSections() {
-        return hasSections;
-    }
-
     /// The stamp of the next request's first change.
     public Stamp next() {
         return next;

@@ -42,7 +42,6 @@ public final class PeerCodec {
     private static final int BRIEF = 10;
     private static final int ASK_FOR_RIGHTS = 11;
 
-    /// The earlier release knows no kinds from 12 on.
     private static final int ACCEPTS = 12;
 
     private static final int CONTACTS = 13;
@@ -54,13 +53,11 @@ public final class PeerCodec {
     private static final int CONSENSUS = 30;
     private static final int STRONG = 31;
 
-    /// Belongs to format level 2.
     private static final int COMPARISON = 40;
 
     private static final int CHAINS = 41;
     private static final int ACCUSED = 42;
 
-    /// These belong to format level 4.
     private static final int ASK_FOR_CLOCK = 50;
 
     private static final int SHOWN_CLOCK = 51;
@@ -76,12 +73,10 @@ public final class PeerCodec {
     private static final int STATE_COMING = 80;
     private static final int STATE_ENDED = 81;
 
-    /// Belongs to format level 6, like the kinds of [RouteCodec].
     private static final int FORWARDED = 90;
 
     private static final int REMOVAL = 110;
 
-    /// Belongs to format level 7.
     private static final int TAKEN = 113;
 
     private static final int RUNS_AND_FLOOR = 100;
@@ -474,7 +469,7 @@ public final class PeerCodec {
     }
 
     /// The addressee of a hello takes the place of the clock. The sender is empty, so it has no
-    /// clock, and the earlier release ignores that field.
+    /// clock.
     private static VectorClock asClock(ReplicaId addressee) {
         return VectorClock.EMPTY.with(addressee, 1);
     }

@@ -2,7 +2,6 @@ package io.minidote.codec;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.base.SharedBytes;
@@ -37,11 +36,11 @@ import java.util.function.Predicate;
 /// Encodes a replica's saved state as chunks: one with the general data, then the answers to
 /// requests, then the objects.
 ///
-/// From [Capability#IMAGES] on, objects are saved [as they lie in memory][ImageChunks]. Below it
-/// they are converted to the states that earlier releases read, and each lies in one chunk.
+/// Objects are saved [as they lie in memory][ImageChunks]. Stored snapshots may also have them as
+/// the states of their types, each in one chunk.
 public final class SavedCodec {
 
-    private static final int VERSION = 4;
+    private static final int OLDEST_VERSION = 4;
     private static final int IMAGE_VERSION = 6;
 
     /// Size at which a chunk ends.
@@ -65,10 +64,6 @@ public final class SavedCodec {
 
     /// @param chunkBytes size at which a chunk ends
     public static void write(SavedState saved, int chunkBytes, Sink sink) {
-        if (!Capability.IMAGES.isIn(saved.view().level())) {
-            writeConverted(saved, chunkBytes, sink);
-            return;
-        }
         sink.chunk(writeHeader(saved, IMAGE_VERSION));
         writeAnswers(saved.view().answers(), chunkBytes, sink::chunk);
         var objects = saved.view().objects();
@@ -206,24 +201,7 @@ public final class SavedCodec {
                 new TreeMap<>());
     }
 
-    private static void writeConverted(SavedState saved, int chunkBytes, Sink sink) {
-        sink.chunk(writeHeader(saved, VERSION));
-        var chunks = new ConvertedChunks(chunkBytes, sink);
-        var answers = saved.view().answers();
-        answers.byTime().forEach(moment -> writeAnswer(moment, answers, chunks.next()));
-        var objects = saved.view().objects();
-        for (var bucket : objects.buckets()) {
-            for (var key : objects.keys(bucket).entries()) {
-                var out = chunks.next();
-                key.getValue()
-                        .forEach(
-                                bucket, key.getKey(), object -> ConvertedChunks.write(object, out));
-            }
-        }
-        chunks.flush();
-    }
-
-    private static void writeAnswer(
+    static void writeAnswer(
             RememberedReplies.Moment moment, RememberedReplies answers, CausalWriter out) {
         out.writeBytes(moment.request());
         out.writeBytes(answers.find(moment.request()).orElseThrow().answer());
@@ -376,10 +354,10 @@ public final class SavedCodec {
         private int readHeader(CausalReader in) {
             var version = in.readByte();
             objects.replaces = version == DraftCodec.VERSION;
-            if (version < VERSION || version > IMAGE_VERSION) {
+            if (version < OLDEST_VERSION || version > IMAGE_VERSION) {
                 throw in.malformed(
                         0,
-                        "snapshot version %d to %d".formatted(VERSION, IMAGE_VERSION),
+                        "snapshot version %d to %d".formatted(OLDEST_VERSION, IMAGE_VERSION),
                         "version " + version);
             }
             appends = in.readVarint(Long.MAX_VALUE, "a number of frames");

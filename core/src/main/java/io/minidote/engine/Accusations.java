@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -75,7 +74,7 @@ final class Accusations {
             return witnesses.isEmpty();
         }
         for (var member : context.membership().hubs()) {
-            if (context.knowsFaults(member)) {
+            if (!member.name().equals(context.self.name())) {
                 context.send(member.name(), new PeerMessage.Accused());
             }
         }
@@ -147,9 +146,6 @@ final class Accusations {
     }
 
     private List<ReplicaId> witnesses() {
-        if (!Capability.FAULT_REPORTS.isIn(context.settings.release().level())) {
-            return List.of(); // the earlier releases obey at once
-        }
         var witnesses = new ArrayList<>(context.membership().hubs());
         witnesses.removeIf(member ->
                 member.name().equals(context.self.name())

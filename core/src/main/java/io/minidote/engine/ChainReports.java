@@ -49,7 +49,7 @@ final class ChainReports {
         }
         var report = new PeerMessage.Chains(chains);
         for (var member : receivers()) {
-            if (isCompared(member) && context.knowsFaults(member)) {
+            if (isCompared(member) && !member.name().equals(context.self.name())) {
                 context.holdSend(member.name(), report);
             }
         }

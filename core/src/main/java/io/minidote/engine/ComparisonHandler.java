@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ComparisonMessage;
 import io.minidote.broadcast.Envelope;
@@ -117,9 +116,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         if (context.membership().remaining().size() == 1) {
             return Optional.of("there is no other member to compare with");
         }
-        return !Capability.COMPARISONS.isIn(published().level())
-                ? Optional.of("members compare their data once all of them run this release")
-                : Optional.empty();
+        return Optional.empty();
     }
 
     void received(ReplicaId from, ComparisonMessage message) {
@@ -364,10 +361,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
             own.add(message);
         } else {
             // Every member has the stable retirements, and so can complete the clocks.
-            var known =
-                    context.accepts(to, Capability.FOLDS)
-                            ? context.stability.stable()
-                            : VectorClock.EMPTY;
+            var known = context.stability.stable();
             var abridged = message.withClocks(clock -> context.membership().abridged(clock, known));
             var envelope =
                     new Envelope(

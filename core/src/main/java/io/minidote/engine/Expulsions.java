@@ -88,16 +88,6 @@ final class Expulsions {
             return Optional.of(name + " is listed in peer.admitted: remove it there first");
         }
         var all = context.membership().hubs();
-        var earlier =
-                all.stream()
-                        .filter(each -> !each.name().equals(name) && !each.equals(context.self))
-                        .filter(each -> !context.knowsFaults(each))
-                        .toList();
-        if (!earlier.isEmpty()) {
-            return Optional.of(
-                    "members of an earlier release would admit %s again: upgrade %s first"
-                            .formatted(name, earlier));
-        }
         var heard = context.heardHubs();
         return force || 2 * heard.size() > all.size()
                 ? Optional.empty()

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
@@ -80,12 +79,7 @@ final class FoldHandler {
 
     /// The first of the reachable hubs issues the marks.
     private void issue() {
-        var due =
-                Capability.FOLDS.isIn(context.state.level())
-                        ? context.state
-                                .folds()
-                                .due(context.membership(), context.stability.stable())
-                        : List.<ReplicaId>of();
+        var due = context.state.folds().due(context.membership(), context.stability.stable());
         if (due.isEmpty()
                 || !context.may(Work.MAINTAIN)
                 || context.settings.isEdge()

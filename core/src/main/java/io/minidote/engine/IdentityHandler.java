@@ -63,7 +63,6 @@ final class IdentityHandler {
     void announceRun() {
         if (!context.identityCheck.isRunUnannounced()
                 || !context.may(Work.SERVE)
-                || !context.state.isUpgraded()
                 || !context.membership().remains(context.self)) {
             return;
         }

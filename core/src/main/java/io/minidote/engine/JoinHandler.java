@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
@@ -19,10 +18,6 @@ import java.util.stream.Stream;
 
 /// Carries out what [JoinDecision] decides, and admits other replicas.
 final class JoinHandler {
-
-    private static final String NEEDS_LEVEL =
-            "an edge needs format level %d: upgrade all hubs, and release a hold of the level"
-                    .formatted(Capability.EDGES.level());
 
     private static final String IS_FULL =
             "the cluster has %d members, and admits no further edge: forget one that is gone, or use another cluster"
@@ -169,10 +164,6 @@ final class JoinHandler {
         }
         if (context.membership().cutOff(brings).isPresent() || context.isCutOff(brings)) {
             removalHandler.tellForgotten(replica);
-            return;
-        }
-        if (role.isEdge() && !Capability.EDGES.isIn(context.state.level())) {
-            context.send(replica.name(), new PeerMessage.Refused(NEEDS_LEVEL));
             return;
         }
         if (role.isEdge() && isFullFor(replica.name())) {

@@ -20,8 +20,7 @@ import java.util.Set;
 /// Takes the steps of this replica's [Leave], in the order of the members' [LeaveTicket]s.
 final class LeaveHandler {
 
-    /// The time, in greetings, after which the confirmation of one member ends a leave. A leaving
-    /// member of an earlier release confirms nothing, and waits for this one.
+    /// The time, in greetings, after which the confirmation of one member ends a leave.
     private static final int ALL_CONFIRM_WITHIN = 5;
 
     private final ReplicaContext context;
@@ -114,9 +113,7 @@ final class LeaveHandler {
     }
 
     private boolean mayIssue() {
-        return context.life.leavesInTurn()
-                && context.may(Work.SERVE)
-                && context.membership().remains(context.self);
+        return context.may(Work.SERVE) && context.membership().remains(context.self);
     }
 
     // --- before the announcement
@@ -131,7 +128,7 @@ final class LeaveHandler {
         }
         var earlier = earlierMember();
         var obstacle = earlier.map(it -> it + " leaves first").or(() -> behind(leave));
-        if (obstacle.isEmpty() && ticket.isEmpty() && context.life.leavesInTurn()) {
+        if (obstacle.isEmpty() && ticket.isEmpty()) {
             obstacle = Optional.of("it could not tell the members that it wants to leave");
         }
         leave.hasTurn = earlier.isEmpty() && (leave.hasTurn || obstacle.isEmpty());
@@ -208,7 +205,7 @@ final class LeaveHandler {
             context.reply(
                     leave.id, new Response.Refused("this replica comes back as a new one: " + why));
             context.life.cancelLeave();
-            if (announced.isPresent() && !leave.rebuilds && context.life.leavesInTurn()) {
+            if (announced.isPresent() && !leave.rebuilds) {
                 // The others may have left, too. Then this data must not be archived.
                 context.life.renew("no member has confirmed the leave of " + context.self);
             }
@@ -217,8 +214,7 @@ final class LeaveHandler {
 
     private boolean isConfirmedByOne(Leave leave) {
         var patience = context.time.greetings(ALL_CONFIRM_WITHIN);
-        return context.life.leavesInTurn()
-                && announced
+        return announced
                         .filter(at ->
                                 isLate(leave) || context.time.steady().isAfter(at.plus(patience)))
                         .isPresent()

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
@@ -230,7 +229,7 @@ final class MergeHandler {
     }
 
     private boolean mayDraft() {
-        return context.may(Work.TAKE_REQUESTS) && Capability.DRAFTS.isIn(context.state.level());
+        return context.may(Work.TAKE_REQUESTS) && !context.membership().members().isEmpty();
     }
 
     void drafted(long slice) {
@@ -271,7 +270,7 @@ final class MergeHandler {
             return;
         }
         if (!isFirst || !isComplete) {
-            context.outbox.emit(new Action.Draft(slices, objects, context.state.level()));
+            context.outbox.emit(new Action.Draft(slices, objects));
         }
         if (isComplete) {
             adopt(current, !isFirst);
@@ -316,7 +315,6 @@ final class MergeHandler {
         var tooMuch = current.merge.finish(evictor.limitOfMerge());
         if (tooMuch.isEmpty()
                 && context.delivered().isEmpty()
-                && Capability.DRAFTS.isIn(context.state.level())
                 && context.state.answers().size() == view.answers().size()) {
             context.stateFetcher.keepFile();
         }

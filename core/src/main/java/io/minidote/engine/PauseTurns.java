@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
@@ -57,7 +56,6 @@ final class PauseTurns {
         return context.countedMembers().stream()
                 .filter(member ->
                         context.connected.contains(member.name())
-                                && context.accepts(member, Capability.PAUSE_TURNS)
                                 && !agreed.contains(member.name()))
                 .toList();
     }

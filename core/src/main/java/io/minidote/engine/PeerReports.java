@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportChannel;
 import io.minidote.broadcast.ReportState;
@@ -15,7 +14,6 @@ import io.minidote.engine.uplink.ForwardedReports;
 import io.minidote.engine.uplink.QuietLinks;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.Membership;
-import io.minidote.membership.Release;
 import io.minidote.membership.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -244,7 +242,7 @@ final class PeerReports {
                         addressee(peer),
                         context.settings.role()));
         if (context.membership().members().stream()
-                .anyMatch(member -> member.name().equals(peer) && context.accepts(member))) {
+                .anyMatch(member -> member.name().equals(peer))) {
             context.send(peer, context.time.machines().message());
             tellRuns(peer);
         } else if (isUnknownMember(peer)) {
@@ -259,7 +257,6 @@ final class PeerReports {
     private boolean isUnknownMember(String peer) {
         var membership = context.membership();
         return !membership.leaving().isEmpty()
-                && context.settings.release() != Release.EARLIER
                 && context.joinDecision
                         .replicaOf(peer)
                         .filter(it -> !membership.contains(it) && !membership.isForgotten(it))
@@ -287,36 +284,31 @@ final class PeerReports {
     }
 
     private Optional<ReplicaId> addressee(String peer) {
-        return context.cluster() == 0 && context.settings.release() != Release.EARLIER
+        return context.cluster() == 0
                 ? Optional.of(context.joinDecision.replicaOf(peer).orElse(context.self))
                 : Optional.empty();
     }
 
     /// Tells a member how many of its events this replica has, and its latest runs. An empty list
-    /// counts too: the member withholds its updates until it has compared. Releases below format
-    /// level 5 omit it.
+    /// counts too: the member withholds its updates until it has compared.
     private void tellRuns(String peer) {
         var view = context.published();
         view.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
                 .forEach(member -> {
                     var runs = view.read(RunHistory.key(member)).value();
-                    if (runs.length() > 0
-                            || Capability.EMPTY_RUNS.isIn(context.settings.release().level())) {
-                        var count = view.clock().get(member);
-                        context.send(
-                                peer,
-                                new PeerMessage.RunsKnown(
-                                        member, count, runs, reportedBefore(member, count)));
-                    }
+                    var count = view.clock().get(member);
+                    context.send(
+                            peer,
+                            new PeerMessage.RunsKnown(
+                                    member, count, runs, reportedBefore(member, count)));
                 });
     }
 
     /// The number of events that a member had before its own event after the first `count`, or 0.
     /// Stable events count too, because this replica may not have kept the member's reports.
     private long reportedBefore(ReplicaId member, long count) {
-        if (!Capability.RETURNED_FLOORS.isIn(context.state.level())
-                || !context.membership().remains(member)) {
+        if (!context.membership().remains(member)) {
             return 0;
         }
         var reported = context.stability.reportOf(member).clock().join(context.stability.stable());
@@ -373,7 +365,7 @@ final class PeerReports {
     /// member is silent.
     private Optional<Stability.Contacts> contacts() {
         var membership = context.membership();
-        if (!context.state.isUpgraded()
+        if (membership.members().isEmpty()
                 || !context.removalDecision.isListening()
                 || context.removalDecision.hearsAll(membership)) {
             return Optional.empty();
@@ -492,7 +484,7 @@ final class PeerReports {
                 context.send(name, report(name));
                 contacts.filter(told ->
                                 told.heard().contains(peer.replica())
-                                        && context.accepts(peer.replica()))
+                                        && context.membership().contains(peer.replica()))
                         .map(told -> contacts(name, told, HybridTime.ZERO, false))
                         .ifPresent(message -> context.send(name, message));
             }

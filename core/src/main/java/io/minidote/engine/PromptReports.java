@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -14,7 +13,7 @@ import java.util.TreeMap;
 /// Reports ahead of the regular interval, while a client waits for them. The replica of the client
 /// asks its peers, and each answers as soon as it has more of the awaited clock on disk.
 ///
-/// A lost message only costs time: the regular report follows. That also serves earlier releases.
+/// A lost message only costs time: the regular report follows.
 final class PromptReports {
     /// @param told the clock of the latest answer
     private record Question(VectorClock clock, VectorClock told) {}
@@ -48,7 +47,7 @@ final class PromptReports {
                 .forEachReporting(peer -> {
                     if (context.antiEntropy().isConnected(peer)
                             && (context.settings.isEdge() || !context.membership().isEdge(peer))
-                            && context.accepts(peer, Capability.PROMPT_REPORTS)) {
+                            && context.membership().contains(peer)) {
                         context.send(peer.name(), question);
                     }
                 });

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
@@ -59,7 +58,7 @@ final class RelayedReports {
     /// Asks the next of the peers that hear any silent member. That peer asks its own peers in the
     /// same way, so a report passes any number of members.
     void ask() {
-        if (!Capability.ROUTES.isIn(context.state.level()) || context.settings.isEdge()) {
+        if (context.membership().members().isEmpty() || context.settings.isEdge()) {
             return;
         }
         var exchange = context.antiEntropy();
@@ -76,9 +75,7 @@ final class RelayedReports {
                             .toList(),
                     silent);
         }
-        if (asksForUnheard()) {
-            askForUnheard(reached, new TreeSet<>(silent));
-        }
+        askForUnheard(reached, new TreeSet<>(silent));
     }
 
     /// The reports of members that no peer hears change rarely. So each peer is asked when it
@@ -99,10 +96,6 @@ final class RelayedReports {
         if (!members.isEmpty()) {
             askNext(reached.stream().filter(peer -> !answered.containsKey(peer)).toList(), members);
         }
-    }
-
-    private boolean asksForUnheard() {
-        return Capability.VISITS.isIn(context.settings.release().level());
     }
 
     private void askNext(List<ReplicaId> peers, SortedSet<ReplicaId> members) {

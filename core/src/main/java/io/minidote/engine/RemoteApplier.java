@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.CausalBroadcast.Receipt;
@@ -210,7 +209,7 @@ final class RemoteApplier {
     }
 
     void probed(ReplicaId from, PeerMessage.Probe probe) {
-        if (context.accepts(from, Capability.TAKEN_EVENTS)) {
+        if (context.membership().contains(from)) {
             var pushed = context.antiEntropy().puller().pushedBy(from, context.broadcast.taken());
             context.send(from.name(), new PeerMessage.Taken(pushed));
         }

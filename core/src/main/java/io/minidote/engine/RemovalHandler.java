@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
@@ -141,15 +140,11 @@ final class RemovalHandler {
                 break;
             }
             context.membership().leaving().keySet().forEach(this::remove);
-            if (owed.get() instanceof Transaction.Ceased && retiresGroups()) {
+            if (owed.get() instanceof Transaction.Ceased) {
                 // A replica that has begun to leave may have sent waiting frames of an earlier one.
                 context.membership().leaving().keySet().forEach(context.broadcast::drop);
             }
         }
-    }
-
-    private boolean retiresGroups() {
-        return Capability.VISITS.isIn(context.settings.release().level());
     }
 
     /// Looks for a replica that a leaving member has admitted without the knowledge of this one.
@@ -180,8 +175,7 @@ final class RemovalHandler {
             return Optional.empty();
         }
         var ready = membership.readyToRetire(context.stability::counted);
-        if (!removalDecision.isLowestHeard(membership)
-                || !retiresGroups() && ready.size() < membership.leaving().size()) {
+        if (!removalDecision.isLowestHeard(membership)) {
             return Optional.empty();
         }
         ready.keySet().forEach(leaver -> readySince.putIfAbsent(leaver, context.time.steady()));

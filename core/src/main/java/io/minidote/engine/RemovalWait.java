@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.OwnWrites;
@@ -16,8 +15,7 @@ import java.util.TreeMap;
 ///
 /// A successor repeats nothing before the removal is complete, which needs every member. So the
 /// forgotten replica answers each claim with a [PeerMessage.Accepts], and the member answers that
-/// with a [PeerMessage.Removal]. Members of earlier releases don't answer, and are obeyed after a
-/// moment.
+/// with a [PeerMessage.Removal]. Without an answer, the claim is obeyed after a moment.
 ///
 /// The wait is not stored. It lapses when the claims stop, and begins again with the next one.
 final class RemovalWait {
@@ -48,7 +46,7 @@ final class RemovalWait {
     ///
     /// @param remaining the members, as `peer` knows them
     void startOverWhenDue(ReplicaId peer, SortedSet<ReplicaId> remaining, String why) {
-        if (!context.life.isComplete() || remaining.contains(context.self) || !isSupported()) {
+        if (!context.life.isComplete() || remaining.contains(context.self)) {
             context.life.startOver(why);
             return;
         }
@@ -112,16 +110,14 @@ final class RemovalWait {
     /// Answers the question of a forgotten replica.
     void asked(ReplicaId forgotten, PeerMessage.Accepts accepts) {
         var view = context.published();
-        if (isSupported() && Capability.REMOVAL_WAITS.isIn(accepts.level())) {
-            context.send(
-                    forgotten.name(),
-                    new PeerMessage.Removal(
-                            forgotten,
-                            view.membership().leaving().containsKey(forgotten)
-                                    && endsWithout(forgotten),
-                            Math.min(context.state.upgrade().requiredToJoin(), level()),
-                            OwnWrites.ofNode(view.clock(), forgotten.name())));
-        }
+        context.send(
+                forgotten.name(),
+                new PeerMessage.Removal(
+                        forgotten,
+                        view.membership().leaving().containsKey(forgotten)
+                                && endsWithout(forgotten),
+                        Math.min(context.state.upgrade().requiredToJoin(), level()),
+                        OwnWrites.ofNode(view.clock(), forgotten.name())));
     }
 
     /// Whether the removal can end while `forgotten` waits. Only its successor would forget another
@@ -134,10 +130,6 @@ final class RemovalWait {
 
     private int level() {
         return context.settings.release().level();
-    }
-
-    private boolean isSupported() {
-        return Capability.REMOVAL_WAITS.isIn(level());
     }
 
     private boolean isOver(Instant since, int greetings) {

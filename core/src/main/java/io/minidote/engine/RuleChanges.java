@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
@@ -83,22 +82,11 @@ final class RuleChanges {
     }
 
     private StrongStatus.Rule waiting(StrongRule rule) {
-        var upgrade = context.state.upgrade();
-        var earlier =
-                upgrade.members().stream()
-                        .filter(_ -> !Capability.STRONG_KEYS.isIn(context.state.level()))
-                        .filter(member -> !Capability.STRONG_KEYS.isIn(upgrade.requiredBy(member)))
-                        .toList();
         var obstacle = context.settings.isEdge() ? "a hub to add it" : "this node to serve writes";
-        if (!earlier.isEmpty()) {
-            obstacle =
-                    upgrade.hold().prevents(Capability.STRONG_KEYS.level())
-                            ? "the held format level to be released"
-                            : "all members to announce a release with strong keys";
-        } else if (isFull()) {
+        if (isFull()) {
             obstacle = "room among the %d patterns of the cluster".formatted(Rules.MOST);
         }
-        return new StrongStatus.Rule(rule, false, earlier, Optional.of(obstacle));
+        return new StrongStatus.Rule(rule, false, List.of(), Optional.of(obstacle));
     }
 
     private boolean isFull() {
@@ -131,9 +119,6 @@ final class RuleChanges {
         if (context.settings.isEdge()) { // the issuer may become the first voter
             return new Response.Refused(
                     "this node is an edge: add patterns of strong keys, and restart their group, at a hub");
-        }
-        if (!Capability.STRONG_KEYS.isIn(context.state.level())) {
-            return new Response.Refused(writer.notYet());
         }
         var keys = context.state.strong();
         var first = context.nextDot();

@@ -1,7 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportChannel;
 import io.minidote.broadcast.ReportState;
@@ -87,9 +86,7 @@ final class SiteReports {
         var own = siteOf(context.self, next.sites().byMember().getOrDefault(context.self, site));
         var peers = new TreeMap<ReplicaId, String>();
         receivers.clear();
-        if (!own.isEmpty()
-                && Capability.ROUTES.isIn(context.state.level())
-                && membership.remains(context.self)) {
+        if (!own.isEmpty() && membership.remains(context.self)) {
             if (isEdge) {
                 receivers.addAll(hubs);
                 receivers.addAll(membership.siteOf(context.self));
@@ -256,7 +253,6 @@ final class SiteReports {
     void tellSites(String name) {
         var sites = context.state.upgrade().sites().byMember();
         if (!sites.isEmpty()
-                && Capability.ROUTES.isIn(context.state.level())
                 && context.joinDecision
                         .replicaOf(name)
                         .filter(context.joinDecision::isComplete)

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
@@ -41,16 +40,14 @@ final class StoredReports {
     /// Counts the stored reports whose clocks the recovered data covers. Other reports stem from a
     /// log that was lost, and its dots may come to name other events.
     void restore(NavigableMap<ReplicaId, Stability.Report> reports) {
-        if (isEnabled()) {
-            reports.forEach((member, report) -> {
-                if (!member.equals(context.self)
-                        && context.membership().contains(member)
-                        && context.delivered().covers(report.clock())) {
-                    context.stability.report(member, report, context.delivered());
-                }
-            });
-            stored = ofOthers();
-        }
+        reports.forEach((member, report) -> {
+            if (!member.equals(context.self)
+                    && context.membership().contains(member)
+                    && context.delivered().covers(report.clock())) {
+                context.stability.report(member, report, context.delivered());
+            }
+        });
+        stored = ofOthers();
     }
 
     /// Runs once for each round of greetings.
@@ -72,7 +69,7 @@ final class StoredReports {
     /// included for a successor on the same data.
     void store() {
         var reports = ofOthers();
-        if (isEnabled() && !context.life.hasEnded() && !reports.equals(stored)) {
+        if (!context.life.hasEnded() && !reports.equals(stored)) {
             stored = new TreeMap<>(reports);
             reports.put(context.self, context.stability.reportOf(context.self));
             context.outbox.hold(new Action.StoreReports(reports));
@@ -88,9 +85,5 @@ final class StoredReports {
             }
         }
         return reports;
-    }
-
-    private boolean isEnabled() {
-        return Capability.VISITS.isIn(context.settings.release().level());
     }
 }

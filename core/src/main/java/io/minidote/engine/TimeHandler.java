@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
@@ -38,8 +37,6 @@ final class TimeHandler {
         this.writer = writer;
     }
 
-    /// A member of an earlier release calls a time agreed that it has from a single peer. So only
-    /// its clock counts.
     void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
         context.unconfirmedExpiries.heard(from, theirs);
         if (context.settings.isEdge() && context.life.phase() == Phase.EMPTY) {
@@ -48,13 +45,7 @@ final class TimeHandler {
                 context.time.machines().heard(from, theirs);
             }
         } else if (context.membership().remains(from) && !context.membership().isEdge(from)) {
-            context.time
-                    .machines()
-                    .heard(
-                            from,
-                            context.accepts(from, Capability.MAJORITY_TIME)
-                                    ? theirs
-                                    : new PeerMessage.TimeOfDay(theirs.clock(), Optional.empty()));
+            context.time.machines().heard(from, theirs);
             if (!context.antiEntropy().reported(from).isEmpty()) {
                 context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
             }
@@ -100,9 +91,7 @@ final class TimeHandler {
         storeFloor(context.time.greetings(STORE_AFTER));
         var clocks = context.time.machines();
         var isAhead = clocks.correction().plus(context.settings.maxDrift()).isNegative();
-        if (isAhead && !clocks.isAgreed()
-                || !context.may(Work.MAINTAIN)
-                || !context.state.isUpgraded()) {
+        if (isAhead && !clocks.isAgreed() || !context.may(Work.MAINTAIN)) {
             return;
         }
         var wanted = isAhead ? clocks.correction() : Duration.ZERO;

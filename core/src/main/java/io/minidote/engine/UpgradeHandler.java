@@ -104,7 +104,7 @@ final class UpgradeHandler {
         var hold = upgrade.hold();
         // A hold is written even if there is one: that may have been released elsewhere.
         return holds
-                ? writer.issue(hold.hold(upgrade.requiredToJoin()))
+                ? writer.issue(hold.hold(Math.max(upgrade.level(), upgrade.requiredToJoin())))
                 : hold.isHeld() ? writer.issue(hold.release()) : Optional.empty();
     }
 

@@ -1,7 +1,6 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
@@ -47,9 +46,4 @@ interface BaseState {
 
     /// The highest format level that every member accepts. A transaction writes no effect above it.
     int level();
-
-    /// Whether every member accepts format level 1.
-    default boolean isUpgraded() {
-        return Capability.EXTENDED_DATA.isIn(level());
-    }
 }

@@ -33,9 +33,6 @@ final class ExpiryRules {
     private final OpenKeys keys;
     private final @Nullable View view;
 
-    /// Whether every member knows the times of [Expiry].
-    private final boolean isUpgraded;
-
     /// Content that has expired by this time does not exist for the request.
     HybridTime time;
 
@@ -59,15 +56,9 @@ final class ExpiryRules {
     /// kept. Most assignments are followed by a new one.
     private @Nullable OpenKey assigned;
 
-    ExpiryRules(
-            OpenKeys keys,
-            @Nullable View view,
-            boolean isUpgraded,
-            HybridTime time,
-            HybridTime told) {
+    ExpiryRules(OpenKeys keys, @Nullable View view, HybridTime time, HybridTime told) {
         this.keys = keys;
         this.view = view;
-        this.isUpgraded = isUpgraded;
         this.time = time;
         this.told = told;
     }
@@ -161,7 +152,7 @@ final class ExpiryRules {
             OpenKey key, DataType<S, O, E> type, O operation) {
         var object = key.view(type);
         var visible = object.at(time);
-        if (visible == object && !(object instanceof RecursiveResetMap && isUpgraded)) {
+        if (visible == object && !(object instanceof RecursiveResetMap)) {
             return keys.change(key, type, operation);
         }
         var outcome = visible.prepare(operation, self(), keys.level());
@@ -177,8 +168,7 @@ final class ExpiryRules {
 
     @SuppressWarnings("unchecked") // a map takes the operations of maps
     private <S extends Crdt<S, O, E>, O, E> List<O> steps(OpenKey key, S object, O operation) {
-        return isUpgraded
-                        && object instanceof RecursiveResetMap map
+        return object instanceof RecursiveResetMap map
                         && operation instanceof RecursiveResetMap.Operation change
                 ? (List<O>)
                         new FieldLives(map)
@@ -250,7 +240,7 @@ final class ExpiryRules {
     }
 
     private <S extends Crdt<S, O, E>, O, E> void reset(OpenKey key, DataType<S, O, E> type) {
-        if (type == RecursiveResetMap.TYPE && LargeResets.unnamedLives(key, keys.level()) > 0) {
+        if (type == RecursiveResetMap.TYPE && LargeResets.unnamedLives(key) > 0) {
             var _ =
                     keys.change(
                             key,
@@ -271,11 +261,10 @@ final class ExpiryRules {
         }
         keepLife();
         if (life instanceof Expiry.Operation.Reset && !lives(key)
-                || keeps && (!isUpgraded || lives(key) || said(key) != null)) {
+                || keeps && (lives(key) || said(key) != null)) {
             return Prepared.nothing(); // nearly always
         }
-        return keys.change(
-                key, Expiry.TYPE, keeps ? keeping(key) : isUpgraded ? timed(key, life) : life);
+        return keys.change(key, Expiry.TYPE, keeps ? keeping(key) : timed(key, life));
     }
 
     private Expiry.Operation timed(OpenKey key, Expiry.Operation life) {
@@ -303,11 +292,7 @@ final class ExpiryRules {
     /// Whether an assignment has to keep a key's time to live: it alone does not change that. An
     /// expired key has none, although it may still show objects that never expire.
     private boolean keeps(OpenKey key) {
-        return key.seen.lives()
-                && isUpgraded
-                && said(key) == null
-                && !isOver(key)
-                && !types(key).isEmpty();
+        return key.seen.lives() && said(key) == null && !isOver(key) && !types(key).isEmpty();
     }
 
     /// Completes the latest assignment. This precedes every step that could tell the difference.
@@ -334,7 +319,7 @@ final class ExpiryRules {
             if (!left.equals(said) && (lives(key) || left != RESET)) {
                 say(key, left);
             }
-        } else if (isUpgraded) {
+        } else {
             // An assigned string has its own life or none.
             if (said != null
                     && Expiry.TYPE.removes(said)
@@ -359,8 +344,7 @@ final class ExpiryRules {
         if (leavesLife) {
             return new Expiry.Operation.Leave(due);
         }
-        return !isUpgraded
-                        || collects
+        return collects
                         || !keys.unopposed.isEmpty()
                         || due == Long.MAX_VALUE
                         || due <= time.millis()

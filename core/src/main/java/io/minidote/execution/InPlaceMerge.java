@@ -1,7 +1,6 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.SharedBytes;
 import io.minidote.broadcast.Frame;
@@ -26,7 +25,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -330,6 +328,6 @@ public final class InPlaceMerge {
                         View.NEVER),
                 header.heads(),
                 header.time(),
-                Capability.FAULT_REPORTS.isIn(level) ? header.chains() : new TreeMap<>());
+                header.chains());
     }
 }

@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.base.Capability;
 import io.minidote.budget.Price;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -45,9 +44,9 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
     }
 
     /// The number of times to live that a reset of a key's map need not name.
-    static int unnamedLives(OpenKey key, int level) {
+    static int unnamedLives(OpenKey key) {
         var lives = key.seen.get(RecursiveResetMap.TYPE).lives();
-        return Capability.RESETS_WITH_LIVES.isIn(level) && lives > Crdt.SOME ? lives : 0;
+        return lives > Crdt.SOME ? lives : 0;
     }
 
     /// Refuses an operation, or carries out another in its place.
@@ -67,8 +66,8 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
             return null;
         }
         if (type == RecursiveResetMap.TYPE
-                && unnamedLives(key, request.level()) > 0
-                && fits(unnamedLives(key, request.level()), key.seen.get(type))) {
+                && unnamedLives(key) > 0
+                && fits(unnamedLives(key), key.seen.get(type))) {
             return request.rules.update(key, RecursiveResetMap.TYPE, new ResetWithLives());
         }
         return isWhole && mayWin() ? delete() : refusal();
@@ -77,7 +76,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
     /// An update of an expired key resets its old content first.
     private @Nullable Prepared<?> beforeNewContent() {
         if (fits(
-                unnamedLives(key, request.level()),
+                unnamedLives(key),
                 key.seen.get(RecursiveResetMap.TYPE),
                 key.seen.get(ScoredSet.TYPE))) {
             return null;
@@ -122,7 +121,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
 
     /// A load replaces its keys, and can't continue behind a refusal.
     private boolean mayWin() {
-        return isUnopposed() || request.isLoad() && request.isUpgraded();
+        return isUnopposed() || request.isLoad();
     }
 
     private Prepared<?> refusal() {
@@ -141,9 +140,6 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
             bytes += object.memoryOfReset();
             bytes += object instanceof RecursiveResetMap map ? Price.RESET.of(map.lives(), 0) : 0;
         }
-        if (!Capability.HIDDEN_TRACES.isIn(request.level())) {
-            bytes = Price.RESET.of(named, 0); // earlier releases need that to apply it
-        }
         return named <= EntryResets.FEW
                 || bytes <= Price.RESET.of(EntryResets.FEW, 0)
                 || isStrong() && mayWin()
@@ -156,7 +152,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
 
     /// Without concurrent updates, a winning deletion means the same as a reset, and is faster.
     private boolean isUnopposed() {
-        return !request.keys.unopposed.isEmpty() && request.isUpgraded() && request.isOnlyWriter();
+        return !request.keys.unopposed.isEmpty() && request.isOnlyWriter();
     }
 
     private Prepared<?> delete() {

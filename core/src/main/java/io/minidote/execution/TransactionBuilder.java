@@ -46,10 +46,6 @@ public final class TransactionBuilder implements Writing {
         Stamp next();
     }
 
-    private static final String NOT_UPGRADED =
-            "a deletion that wins over concurrent updates needs every member of the cluster to run"
-                    + " a release that knows it: see minidote status";
-
     /// A request with more changes gets its own transaction, so that it never repeats many.
     private static final int MOST_SHARED = 12;
 
@@ -108,7 +104,7 @@ public final class TransactionBuilder implements Writing {
         this.view = view;
         this.time = time;
         keys = new OpenKeys(base, view, start);
-        rules = new ExpiryRules(keys, view, base.isUpgraded(), time, told);
+        rules = new ExpiryRules(keys, view, time, told);
     }
 
     /// Lets the objects that it changes drop their metadata at once, because no event can be
@@ -322,16 +318,13 @@ public final class TransactionBuilder implements Writing {
                                 && rules.isOver(key)
                                 && type != Expiry.TYPE
                                 && type != Deletions.TYPE)
-                && key.newest.isSlowToReset(level());
+                && key.newest.isSlowToReset();
     }
 
     /// Deletes a key by a deletion that wins over concurrent updates. Later changes by the same
     /// request create new content.
     <S extends Crdt<S, O, E>, O, E> Prepared<E> delete(
             OpenKey key, DataType<S, O, E> deletions, O operation) {
-        if (!isUpgraded()) {
-            return Prepared.refused(levelRefusal(NOT_UPGRADED));
-        }
         rules.keepLife();
         var prepared = keys.change(key, deletions, operation);
         if (prepared instanceof Prepared.Effect<E>) {
@@ -353,7 +346,7 @@ public final class TransactionBuilder implements Writing {
             if (each.field().isEmpty()
                     && rules.isOver(key)
                     && key.drafts == null
-                    && key.newest.isSlowToReset(level())
+                    && key.newest.isSlowToReset()
                     && new LargeResets(this, key).collectSome()) {
                 rest.removeIf(other -> other.location().equals(each.location()));
             }
@@ -369,7 +362,7 @@ public final class TransactionBuilder implements Writing {
     /// Removes a key and its time to live. It must not share its transaction.
     public void evict(Location location) {
         var key = keys.open(location.bucket(), location.key());
-        if (key.newest.isSlowToReset(level()) && isUpgraded()) {
+        if (key.newest.isSlowToReset()) {
             var _ = delete(key, Deletions.TYPE, Deletions.Operation.DELETE);
         }
         rules.evict(key);

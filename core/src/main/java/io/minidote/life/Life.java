@@ -1,11 +1,9 @@
 package io.minidote.life;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
-import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,7 +29,6 @@ public final class Life {
 
     private final ReplicaId self;
     private final LifeContext context;
-    private final boolean leavesInTurn;
 
     /// Its phase is that of the published view. It never returns to `Empty`.
     private Stage stage = new Stage.Empty();
@@ -56,10 +53,9 @@ public final class Life {
     /// The latest result of [#permits], so that an unchanged life allocates nothing.
     private Permits permits = Permits.NONE;
 
-    public Life(ReplicaId self, Release release, LifeContext context) {
+    public Life(ReplicaId self, LifeContext context) {
         this.self = self;
         this.context = context;
-        leavesInTurn = Capability.LEAVE_TICKETS.isIn(release.level());
     }
 
     // --- the permitted work
@@ -78,7 +74,6 @@ public final class Life {
                 | Obstacle.LOG_ENDED.bitIf(ending != null && !(ending instanceof Ending.Renewal))
                 | Obstacle.NOT_JOINED.bitIf(!isComplete())
                 | Obstacle.LEAVING.bitIf(isLeaving())
-                | Obstacle.LEAVING_WITHOUT_TICKET.bitIf(isLeaving() && !leavesInTurn)
                 | Obstacle.STARTING.bitIf(catchUp == CatchUp.AFTER_START)
                 | Obstacle.CATCHING_UP.bitIf(isCatchingUp());
     }
@@ -187,11 +182,6 @@ public final class Life {
     /// See [Obstacle#LEAVE_ANNOUNCED].
     public boolean hasAnnouncedLeave() {
         return isLeaving() && context.membership().isForgotten(self);
-    }
-
-    /// Whether this replica takes a ticket to leave. Earlier releases don't.
-    public boolean leavesInTurn() {
-        return leavesInTurn;
     }
 
     // --- endings

@@ -18,9 +18,6 @@ public enum Obstacle {
     /// The replica has ended after it had announced its leave, confirmed or not.
     ENDED_BY_LEAVE,
 
-    /// The replica leaves, and its release takes no tickets for that.
-    LEAVING_WITHOUT_TICKET,
-
     /// An operator has asked the replica to leave.
     LEAVING,
 

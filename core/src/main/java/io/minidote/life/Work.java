@@ -7,7 +7,6 @@ import static io.minidote.life.Obstacle.ENDED_BY_LEAVE;
 import static io.minidote.life.Obstacle.EXPELLED;
 import static io.minidote.life.Obstacle.LEAVE_ANNOUNCED;
 import static io.minidote.life.Obstacle.LEAVING;
-import static io.minidote.life.Obstacle.LEAVING_WITHOUT_TICKET;
 import static io.minidote.life.Obstacle.LOG_ENDED;
 import static io.minidote.life.Obstacle.NAME_IN_USE;
 import static io.minidote.life.Obstacle.NOT_JOINED;
@@ -56,7 +55,7 @@ public enum Work {
 
     /// Applies the transactions and states of peers. After an announced leave, no member would get
     /// them from this replica.
-    ACCEPT_PEERS(LOG_ENDED, COPY, LEAVE_ANNOUNCED, ENDED_BY_LEAVE, LEAVING_WITHOUT_TICKET),
+    ACCEPT_PEERS(LOG_ENDED, COPY, LEAVE_ANNOUNCED, ENDED_BY_LEAVE),
 
     /// Takes duties that need a replica which stays: its part in a removal, forwarding for a site.
     TAKE_DUTIES(ENDED, LEAVING),

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// A setting that members announce as data, so it also reaches members without a link to them.
 ///
 /// An announcement is an element `WORD NUMBER VALUE` of the member's set in [Upgrade#BUCKET]. The
-/// highest number counts. Earlier releases keep such elements, and ignore them.
+/// highest number counts.
 public enum AnnouncedSetting {
     /// `node.site`.
     SITE("site"),

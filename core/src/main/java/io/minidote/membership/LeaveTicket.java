@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /// other, only one leaves at a time, and the other learns that it is the last.
 ///
 /// A ticket is the element `leaves NUMBER EVENTS` of the member's set in [Upgrade#BUCKET]. The
-/// element `stays NUMBER` withdraws it. Earlier releases keep such elements, and ignore them.
+/// element `stays NUMBER` withdraws it.
 ///
 /// @param number the number of events that the member had delivered
 /// @param events the number of its own among them

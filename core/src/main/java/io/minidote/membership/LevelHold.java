@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 ///
 /// Orders are replicated data: the elements `holds NUMBER LEVEL` and `releases NUMBER` of the set
 /// at [#KEY]. So they outlast restarts and members. The highest number counts, and of concurrent
-/// orders the hold. Earlier releases keep the set, and ignore it.
+/// orders the hold.
 ///
 /// @param number of the latest order; 0 if there is none
 /// @param level empty unless a level is held

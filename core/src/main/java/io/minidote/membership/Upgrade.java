@@ -59,7 +59,7 @@ public record Upgrade(
         NavigableMap<ReplicaId, String> policies,
         LevelHold hold) {
 
-    /// The format level of this release. The first release has 0.
+    /// The format level of this release.
     public static final int LEVEL = Capability.NEWEST_LEVEL;
 
     /// Holds the announcements; reserved for them.
@@ -118,12 +118,12 @@ public record Upgrade(
         return key.bucket().equals(BUCKET);
     }
 
-    /// Whether a member has ever announced a level below that of a capability.
-    public static boolean hasRunBelow(Capability capability, GrowOnlySet announced) {
+    /// Whether a member has ever announced less than a level.
+    public static boolean hasRunBelow(int level, GrowOnlySet announced) {
         return announced.elements().list().stream()
                 .map(Bytes::toString)
                 .filter(text -> text.startsWith(ACCEPTS) || text.startsWith(REQUIRES))
-                .anyMatch(text -> !capability.isIn(number(text.substring(text.indexOf(' ') + 1))));
+                .anyMatch(text -> number(text.substring(text.indexOf(' ') + 1)) < level);
     }
 
     /// A level includes all lower ones.
@@ -222,16 +222,11 @@ public record Upgrade(
         return required.isEmpty() ? 0 : Collections.max(required.values());
     }
 
-    /// The highest level of the effects and states that may be written.
+    /// The highest level of the effects and states that may be written. Stored announcements may be
+    /// lower than the oldest level, but no member that runs is.
     public int level() {
-        return required.isEmpty() ? 0 : Math.min(LEVEL, Collections.min(required.values()));
-    }
-
-    /// Whether all members accept a level, and some are about to require it.
-    public boolean isReaching(int level) {
-        return level() < level
-                && !hold.prevents(level)
-                && members.stream().allMatch(member -> acceptedBy(member) >= level);
+        var common = required.isEmpty() ? 0 : Collections.min(required.values());
+        return Math.clamp(common, Capability.OLDEST_LEVEL, LEVEL);
     }
 
     /// Whether all formats of this release may be written.

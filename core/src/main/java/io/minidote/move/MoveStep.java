@@ -1,6 +1,5 @@
 package io.minidote.move;
 
-import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.execution.TransactionBuilder;
@@ -23,11 +22,6 @@ public record MoveStep(long attempt, String id, Phase phase, List<String> words)
 
     @Override
     public Outcome on(Writing writing) {
-        if (!Capability.MOVES.isIn(writing.level())) {
-            return new Outcome.Refused(
-                    writing.levelRefusal(
-                            "a move needs every member to run this release: see minidote status"));
-        }
         var move = Move.of(writing.read(Move.KEY));
         var fact = new MoveFact(attempt, id, phase, writing.next(), words);
         if (!follows(move, fact.by().replica())) {

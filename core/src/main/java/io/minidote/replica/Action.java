@@ -128,7 +128,7 @@ public sealed interface Action {
     /// Writes objects of the next [Adopt] ahead of it, each in place of an earlier one with its
     /// key. The drafts since the last [Adopt] or [DropDraft] have all its objects, or none.
     /// [Input.Drafted] reports the end of the writing, and the merge continues then.
-    record Draft(long slice, List<Objects.Entry<?, ?, ?>> objects, int level) implements Action {}
+    record Draft(long slice, List<Objects.Entry<?, ?, ?>> objects) implements Action {}
 
     /// Discards the content of all [Draft]s so far.
     record DropDraft() implements Action {}

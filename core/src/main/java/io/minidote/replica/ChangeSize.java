@@ -1,7 +1,6 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.budget.Price;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
@@ -34,12 +33,10 @@ public final class ChangeSize {
 
     /// The size of an operation that the node has made of stored elements.
     ///
-    /// [BulkEntries] count as their leaves, and not for [#longest], if the format level has their
-    /// effects. Below that level each element becomes an object.
-    public static ChangeSize ofOperation(Object operation, int level) {
+    /// [BulkEntries] count as their leaves, and not for [#longest].
+    public static ChangeSize ofOperation(Object operation) {
         var size = new ChangeSize();
-        var staysInBulk = Capability.BULK_VALUES.isIn(level);
-        OperationWalk.forEach(operation, item -> !(staysInBulk && size.addIfBulk(item)), size::add);
+        OperationWalk.forEach(operation, item -> !size.addIfBulk(item), size::add);
         return size;
     }
 

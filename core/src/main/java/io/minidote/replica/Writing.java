@@ -1,7 +1,6 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
@@ -53,11 +52,6 @@ public interface Writing {
 
     /// The highest format level that every member accepts. A transaction writes no effect above it.
     int level();
-
-    /// Whether every member accepts format level 1.
-    default boolean isUpgraded() {
-        return Capability.EXTENDED_DATA.isIn(level());
-    }
 
     /// The reason why the level is too low for a request.
     ///

@@ -46,7 +46,7 @@ public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String
         /// The old database redirects all clients, for ever.
         MOVED,
         /// Not a step: the node that `id` names refuses writes, as after the switch back to Redis.
-        /// Only that node acts on it, so earlier releases may skip it.
+        /// Only that node acts on it.
         READ_ONLY,
         /// Not a step: that node takes writes again.
         WRITABLE

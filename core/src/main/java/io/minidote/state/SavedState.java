@@ -14,7 +14,7 @@ import java.util.TreeMap;
 ///
 /// @param heads the latest applied transaction of each origin
 /// @param time the latest hybrid time that was issued or followed
-/// @param chains the hash of each origin's frames up to its head; none below format level 2
+/// @param chains the hash of each origin's frames up to its head; old snapshots have none
 public record SavedState(
         long appends,
         View view,

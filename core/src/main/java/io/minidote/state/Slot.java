@@ -298,9 +298,9 @@ public final class Slot implements Weighed {
     }
 
     /// Whether the reset of an object would take long. A winning deletion takes constant time.
-    public boolean isSlowToReset(int level) {
+    public boolean isSlowToReset() {
         for (var i = 0; i < size(); i++) {
-            if (state(i).weight() > LARGE && state(i).scansToReset(level)) {
+            if (state(i).weight() > LARGE && state(i).scansToReset()) {
                 return true;
             }
         }

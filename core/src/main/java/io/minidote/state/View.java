@@ -1,7 +1,6 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
@@ -92,11 +91,6 @@ public record View(
                 answers,
                 Upgrade.of(membership, objects::get).level(),
                 NEVER);
-    }
-
-    /// Whether every member accepts format level 1.
-    public boolean isUpgraded() {
-        return Capability.EXTENDED_DATA.isIn(level);
     }
 
     /// The same for a reader from which its objects may be [taken back][Objects#takeBack].

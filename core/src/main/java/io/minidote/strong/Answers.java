@@ -25,8 +25,7 @@ record Answers(long process, long first, List<Object> results) {
     private static final int OUT_OF_MEMORY = 3;
     private static final int NO_ROOM = 4;
 
-    /// Begins the text of a [#REFUSED] that is a [Response.NoQuorum]. The earlier release reads no
-    /// further kind.
+    /// Begins the text of a [#REFUSED] that is a [Response.NoQuorum].
     private static final String NO_QUORUM = "no quorum: ";
 
     /// The maximum length of a result.

@@ -1,7 +1,6 @@
 package io.minidote.strong;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -218,10 +217,7 @@ final class EntryDraft {
     private Stamp stamp() {
         var first = new Dot(group, head.counter() + 1);
         var time = host.nextTime().max(groupTime);
-        // Members below this level remove strong keys by the latest time of the group.
-        var goesBack =
-                host.isFarAhead(head.time())
-                        && Capability.LEADER_REMOVES.isIn(host.state().level());
+        var goesBack = host.isFarAhead(head.time());
         return new Stamp(
                 first,
                 first,

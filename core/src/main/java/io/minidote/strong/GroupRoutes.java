@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A replica that misses a member sends it a [Message.RouteCheck] through some of its peers. Each
 /// check and each echo that arrives leaves a route back to its sender. So a route has worked
-/// lately, and all its nodes relay: the earlier release drops these messages.
+/// lately, and all its nodes relay.
 ///
 /// An edge sends all its messages to its uplink, which passes them on to the leader. Each of them
 /// leaves a route back to the edge, and no checks are sent for it.

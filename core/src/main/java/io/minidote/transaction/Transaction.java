@@ -1,7 +1,6 @@
 package io.minidote.transaction;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -38,11 +37,9 @@ public sealed interface Transaction {
         return Sections.ONE;
     }
 
-    /// The lowest format level that has its effects and sections.
+    /// The format level that its effects need.
     default int level() {
-        return Math.max(
-                sections().size() > 1 ? Capability.SECTIONS.level() : 0,
-                effects().stream().mapToInt(Effect::level).max().orElse(0));
+        return effects().stream().mapToInt(Effect::level).max().orElse(0);
     }
 
     /// The same transaction with the effects that `which` accepts, and without messages.
@@ -98,13 +95,7 @@ public sealed interface Transaction {
     /// bytes.
     ///
     /// @param parts the number of these transactions; 0 discards the parts that a crash has left
-    record Assembled(int parts) implements Transaction {
-
-        @Override
-        public int level() {
-            return Capability.PARTS.level();
-        }
-    }
+    record Assembled(int parts) implements Transaction {}
 
     /// The first transaction of a cluster. Its origin is the first member.
     ///
@@ -117,11 +108,6 @@ public sealed interface Transaction {
     record Joined(ReplicaId replica, VectorClock brings, Role role) implements Transaction {
         public Joined(ReplicaId replica, VectorClock brings) {
             this(replica, brings, Role.HUB);
-        }
-
-        @Override
-        public int level() {
-            return role.isEdge() ? Capability.EDGES.level() : 0;
         }
     }
 

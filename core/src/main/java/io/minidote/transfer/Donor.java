@@ -1,6 +1,5 @@
 package io.minidote.transfer;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.ExchangeLimits;
@@ -44,9 +43,9 @@ public final class Donor {
     /// Number of intervals without a request after which a receiver counts as silent.
     private static final int SILENT = 10;
 
-    /// Number of intervals in which the request for a new transfer gets the file of the last one.
-    /// Receivers of earlier releases begin again whenever a chunk takes three intervals. A receiver
-    /// that had no room returns later than this, and needs a newer state.
+    /// Number of intervals in which the request for a new transfer gets the file of the last one. A
+    /// receiver that has missed the announcement begins again after three silent intervals. A
+    /// receiver that had no room returns later than this, and needs a newer state.
     private static final int REUSED = 25;
 
     /// Number of intervals without a new file after a failed one.
@@ -250,13 +249,7 @@ public final class Donor {
     }
 
     private void tell(ReplicaId peer, PeerMessage.OfTransfer message) {
-        if (resumes(peer)) {
-            context.send(peer.name(), message);
-        }
-    }
-
-    private boolean resumes(ReplicaId peer) {
-        return context.accepts(peer, Capability.RESUMABLE_TRANSFERS);
+        context.send(peer.name(), message);
     }
 
     /// The replicas that receive this replica's state, and how much of it has arrived.
@@ -410,9 +403,6 @@ public final class Donor {
         var isAwaited = queued.keySet().stream().anyMatch(next -> isAlike(next, transfer.to));
         if (context.isDiskFull() || isAwaited && transfer.meter.isCheapToRepeat()) {
             return SILENT;
-        }
-        if (!resumes(transfer.to)) {
-            return REUSED;
         }
         return isAwaited ? TransferMeter.OUTAGE : kept(transfer);
     }

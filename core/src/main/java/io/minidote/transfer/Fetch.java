@@ -42,7 +42,7 @@ final class Fetch {
     /// The number that the donor has given to the transfer, 0 until its first chunk has arrived.
     long number;
 
-    /// The latest number of a [PeerMessage.StateComing]. Donors of earlier releases send none.
+    /// The latest number of a [PeerMessage.StateComing]. It may have been lost.
     long announced;
 
     /// Whether the donor has said that other receivers come first.

@@ -33,8 +33,7 @@ public final class StateFetcher {
     /// The same from which on further chunks are dropped.
     static final int MOST_UNSTORED = 1024;
 
-    /// Number of ignored requests after which a donor of an earlier release has probably ended the
-    /// transfer.
+    /// Number of ignored requests after which an unannounced transfer has probably ended.
     private static final int FIRST_TOLERANCE = 3;
 
     private static final String OCCUPIED = "serves other nodes first (limit.transfers)";
@@ -59,8 +58,7 @@ public final class StateFetcher {
 
     private long cancelled;
 
-    /// A donor of an earlier release is silent while it encodes a large key, too. So this number
-    /// doubles with each attempt that it ends.
+    /// A slow donor is silent, too. So this number doubles with each attempt that it ends.
     private int tolerance = FIRST_TOLERANCE;
 
     /// In intervals. It grows, so that a broken disk does not keep the donors busy.

@@ -1,6 +1,5 @@
 package io.minidote.transfer;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -23,9 +22,6 @@ public interface TransferContext {
 
     /// The latest clock that a peer has reported; the empty one before its first report.
     VectorClock reportedBy(ReplicaId peer);
-
-    /// Whether a peer has a capability.
-    boolean accepts(ReplicaId peer, Capability capability);
 
     boolean isForgotten(ReplicaId peer);
 

@@ -145,6 +145,5 @@ class GrowingFrameTest {
                 .doesNotHaveDuplicates()
                 .isSorted()
                 .endsWith(whole.time());
-        assertThat(whole.payload().level()).isEqualTo(3);
     }
 }

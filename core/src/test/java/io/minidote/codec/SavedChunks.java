@@ -1,5 +1,8 @@
 package io.minidote.codec;
 
+import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.Crdt;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -37,6 +40,37 @@ public final class SavedChunks {
 
     public static List<Bytes> chunks(Objects objects, int chunkBytes) {
         return SavedCodec.collect(sink -> SavedCodec.write(saved(objects), chunkBytes, sink));
+    }
+
+    /// The chunks of version 4, which stored snapshots may have: each object is a state of its
+    /// type.
+    static List<Bytes> ofVersionFour(SavedState saved, int chunkBytes) {
+        var chunks = new ArrayList<>(List.of(SavedCodec.writeHeader(saved, 4)));
+        var out = new CausalWriter();
+        var answers = saved.view().answers();
+        for (var i = 0; i < answers.size(); i++) {
+            SavedCodec.writeAnswer(answers.byTime().at(i), answers, out);
+        }
+        var objects = saved.view().objects();
+        for (var bucket : objects.buckets()) {
+            for (var object : objects.entries(bucket)) {
+                if (out.length() >= chunkBytes) {
+                    chunks.add(out.toBytes());
+                    out = new CausalWriter();
+                }
+                write(object, out);
+            }
+        }
+        if (out.length() > 0) {
+            chunks.add(out.toBytes());
+        }
+        return chunks;
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> void write(
+            Objects.Entry<S, O, E> object, CausalWriter out) {
+        FrameCodec.writeKey(object.key(), out);
+        object.key().type().writeState(object.state(), out);
     }
 
     public static Objects read(List<Bytes> chunks, SavedCodec.Reader reader) {

@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -18,7 +19,6 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Membership;
-import io.minidote.membership.Upgrade;
 import io.minidote.state.Digest;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
@@ -112,7 +112,7 @@ class SavedCodecTest {
     }
 
     private static List<Bytes> chunks(SavedState saved) {
-        return SavedCodec.chunks(saved);
+        return SavedChunks.ofVersionFour(saved, SavedCodec.CHUNK_BYTES);
     }
 
     /// Plain strings, others, and sets, some of which share a key or expire.
@@ -172,9 +172,7 @@ class SavedCodecTest {
         fill(values);
         var objects = values.build();
         var reader = new SavedCodec.Reader(Layout.TINY);
-        var small = new ArrayList<Bytes>();
-        SavedCodec.collect(sink -> SavedCodec.write(saved(objects), 1_000, sink))
-                .forEach(small::add);
+        var small = SavedChunks.ofVersionFour(saved(objects), 1_000);
         for (var chunk : small) {
             assertThat(reader.accept(chunk)).isInstanceOf(Decoded.Value.class);
         }
@@ -233,9 +231,7 @@ class SavedCodecTest {
             builder.put(key, StringValue.EMPTY.apply(assign, stamp));
         }
         var reader = new SavedCodec.Reader(Layout.TINY);
-        var chunks = new ArrayList<Bytes>();
-        SavedCodec.collect(sink -> SavedCodec.write(saved(builder.build()), 100, sink))
-                .forEach(chunks::add);
+        var chunks = SavedChunks.ofVersionFour(saved(builder.build()), 100);
         chunks.forEach(reader::accept);
         assertThat(reader.accept(chunks.getLast())).asString().contains("each object once");
     }
@@ -252,97 +248,89 @@ class SavedCodecTest {
         return new SavedState(0, view, new TreeMap<>(), HybridTime.ZERO);
     }
 
-    private static SavedState read(SavedState saved, boolean asImages) {
-        var view = saved.view();
-        var atLevel =
-                new View(
-                        view.clock(),
-                        view.stable(),
-                        view.time(),
-                        view.objects(),
-                        view.membership(),
-                        view.answers(),
-                        asImages ? Upgrade.LEVEL : 0,
-                        View.NEVER);
+    private static SavedState read(List<Bytes> chunks) {
         var reader = new SavedCodec.Reader();
-        SavedChunks.read(
-                chunks(new SavedState(saved.appends(), atLevel, saved.heads(), saved.time())),
-                reader);
+        SavedChunks.read(chunks, reader);
         return reader.finish();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void whatIsWrittenIsRead(boolean asImages) {
+    @Test
+    void whatIsWrittenIsRead() {
         for (var count : new int[] {0, 1, 20_000}) {
-            var saved = saved(count);
-            var read = read(saved, asImages);
-            assertThat(read.appends()).isEqualTo(saved.appends());
-            assertThat(read.heads()).isEqualTo(saved.heads());
-            assertThat(read.time()).isEqualTo(saved.time());
-            assertThat(read.view().clock()).isEqualTo(saved.view().clock());
-            assertThat(read.view().stable()).isEqualTo(saved.view().stable());
-            assertThat(read.view().membership()).isEqualTo(saved.view().membership());
-            assertThat(read.view().answers()).isEqualTo(saved.view().answers());
-            assertThat(Digest.of(read.view(), VectorClock.EMPTY))
-                    .isEqualTo(Digest.of(saved.view(), VectorClock.EMPTY));
+            assertSame(read(chunks(saved(count))), saved(count));
+            assertSame(read(SavedCodec.chunks(saved(count))), saved(count));
         }
+    }
+
+    private static void assertSame(SavedState read, SavedState saved) {
+        assertThat(read.appends()).isEqualTo(saved.appends());
+        assertThat(read.heads()).isEqualTo(saved.heads());
+        assertThat(read.time()).isEqualTo(saved.time());
+        assertThat(read.view().clock()).isEqualTo(saved.view().clock());
+        assertThat(read.view().stable()).isEqualTo(saved.view().stable());
+        assertThat(read.view().membership()).isEqualTo(saved.view().membership());
+        assertThat(read.view().answers()).isEqualTo(saved.view().answers());
+        assertThat(Digest.of(read.view(), VectorClock.EMPTY))
+                .isEqualTo(Digest.of(saved.view(), VectorClock.EMPTY));
     }
 
     @Test
     void aLargeStateComesInManyChunks() {
-        assertThat(chunks(saved(20_000))).hasSizeGreaterThan(3);
+        assertThat(SavedCodec.chunks(saved(20_000))).hasSizeGreaterThan(3);
     }
 
     /// Version 4, for ever: these bytes stand in snapshots.
     @Test
-    void goldenBytes() {
-        assertThat(chunks(saved(1)))
-                .extracting(chunk -> HexFormat.of().formatHex(chunk.toArray()))
-                .containsExactly(
-                        "04"
-                                + "02"
-                                + "63"
-                                + "01"
-                                + "000161000000000000000102"
-                                + "010101"
-                                + "00000000000000c1"
-                                + "02"
-                                + "01"
-                                + "010001620000000000000002"
-                                + "02"
-                                + "00"
-                                + "01"
-                                + "02"
-                                + "010107"
-                                + "01"
-                                + "0001630000000000000003"
-                                + "09"
-                                + "0105"
-                                + "01"
-                                + "030b"
-                                + "0103"
-                                + "01"
-                                + "01"
-                                + "02"
-                                + "010101"
-                                + "4d"
-                                + "02",
-                        "086f72646572203138"
-                                + "00"
-                                + "4d"
-                                + "000161000000000000000102"
-                                + "086f72646572203137"
-                                + "04736f6c64"
-                                + "4e"
-                                + "0103"
-                                + "02"
-                                + "076275636b657430"
-                                + "046b657930"
-                                + "01"
-                                + "07656c656d656e74"
-                                + "01"
-                                + "0102");
+    void bytesOfVersionFourAreRead() {
+        var chunks =
+                Stream.of(
+                                "04"
+                                        + "02"
+                                        + "63"
+                                        + "01"
+                                        + "000161000000000000000102"
+                                        + "010101"
+                                        + "00000000000000c1"
+                                        + "02"
+                                        + "01"
+                                        + "010001620000000000000002"
+                                        + "02"
+                                        + "00"
+                                        + "01"
+                                        + "02"
+                                        + "010107"
+                                        + "01"
+                                        + "0001630000000000000003"
+                                        + "09"
+                                        + "0105"
+                                        + "01"
+                                        + "030b"
+                                        + "0103"
+                                        + "01"
+                                        + "01"
+                                        + "02"
+                                        + "010101"
+                                        + "4d"
+                                        + "02",
+                                "086f72646572203138"
+                                        + "00"
+                                        + "4d"
+                                        + "000161000000000000000102"
+                                        + "086f72646572203137"
+                                        + "04736f6c64"
+                                        + "4e"
+                                        + "0103"
+                                        + "02"
+                                        + "076275636b657430"
+                                        + "046b657930"
+                                        + "01"
+                                        + "07656c656d656e74"
+                                        + "01"
+                                        + "0102")
+                        .map(hex -> Bytes.owning(HexFormat.of().parseHex(hex)))
+                        .toList();
+        assertSame(read(chunks), saved(1));
+        assertThat(chunks(saved(1))).isEqualTo(chunks);
     }
 
     @Test

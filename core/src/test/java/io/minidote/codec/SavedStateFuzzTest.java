@@ -171,7 +171,7 @@ class SavedStateFuzzTest extends FuzzTarget {
     }
 
     private static byte[] bytes(SavedState saved) {
-        return bytes(SavedCodec.chunks(saved));
+        return bytes(SavedChunks.ofVersionFour(saved, SavedCodec.CHUNK_BYTES));
     }
 
     static byte[] bytes(List<Bytes> chunks) {

@@ -310,7 +310,7 @@ final class Cluster {
                                                     read(fetch.origin(), fetch.from()),
                                                     wholeFrom.getOrDefault(fetch.origin(), 1L))));
                     case Action.OfTransfer work -> transfers.perform(work);
-                    case Action.Draft(var slice, _, _) ->
+                    case Action.Draft(var slice, _) ->
                             fetched.add(() -> {
                                 betweenSlices.run();
                                 step(new Input.Drafted(slice));

@@ -16,7 +16,6 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
-import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -412,16 +411,5 @@ class ComparisonTest extends TransferScenario {
         assertThat(c.ask(id -> new Input.Rebuild(id, cluster.now.plusSeconds(60))))
                 .asString()
                 .contains("not contradicted");
-    }
-
-    @Test
-    void membersOfAnEarlierReleaseAreNotAsked() {
-        cluster.releases.putAll(
-                Map.of("a", Release.ANNOUNCED, "b", Release.ANNOUNCED, "c", Release.LEVEL_ONE));
-        cluster.machines.values().forEach(Machine::restart);
-        a.step(new Input.Compare(ComparisonSettings.usual(Duration.ofSeconds(1))));
-        cluster.settle();
-        assertThat(a.ask(Input.Verify::new)).asString().contains("this release");
-        assertThat(status(a).comparison().sentBytes()).isZero();
     }
 }

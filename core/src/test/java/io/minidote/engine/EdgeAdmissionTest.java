@@ -62,18 +62,6 @@ class EdgeAdmissionTest extends EdgeScenario {
     }
 
     @Test
-    void edgeNeedsTheFormatLevel() {
-        var earlier = announcing(Release.LEVEL_SIX);
-        var edge = earlier.add("x", "", "b");
-        assertThat(progress(edge)).contains("an edge needs format level 7");
-
-        earlier.cluster.releases.put("a", Release.ANNOUNCED);
-        earlier.restart(earlier.cluster.machine("a"));
-        earlier.pass(10_000);
-        assertThat(edge.replica.serves()).isTrue();
-    }
-
-    @Test
     void edgeWithALowerLimitOfTransactionsIsRefused() {
         var hubs = announcing(Release.ANNOUNCED);
         var usual = ExchangeLimits.DEFAULT;

@@ -92,7 +92,7 @@ class FailoverTest extends RemovalScenario {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"ANNOUNCED", "LEVEL_THREE"})
+    @EnumSource(names = {"ANNOUNCED", "LEVEL_SEVEN"})
     void requestsWaitUntilAStartingReplicaHasCaughtUp(Release others) {
         cluster.releases.putAll(Map.of("a", Release.ANNOUNCED, "b", others, "c", others));
         cluster.machines.values().forEach(Cluster.Machine::restart);

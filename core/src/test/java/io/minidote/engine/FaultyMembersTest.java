@@ -13,7 +13,6 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.codec.PeerCodec;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Bans;
-import io.minidote.membership.Release;
 import io.minidote.membership.RunHistory;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
@@ -115,31 +114,6 @@ class FaultyMembersTest extends RemovalScenario {
         assertThat(faults(b).forks())
                 .extracting(fork -> fork.upTo().replica())
                 .containsExactly(a.id);
-    }
-
-    @Test
-    void chainsBeginWithTheUpgrade() {
-        for (var each : List.of(a, b, c)) {
-            cluster.releases.put(each.id.name(), Release.LEVEL_ONE);
-            each.restart();
-        }
-        cluster.settle();
-        for (var each : List.of(a, b, c)) {
-            c.update(increment(1));
-            cluster.settle();
-            cluster.releases.put(each.id.name(), Release.ANNOUNCED);
-            each.prune();
-            assertThat(each.saved.chains()).isEmpty();
-            if (each == a) {
-                assertThat(refusal(expel(a, "c"))).contains("upgrade [b#2] first");
-            }
-        }
-        cluster.settle();
-        assertThat(faults(b).forks()).isEmpty();
-        tamper("b", text -> text.replace("milk", "silk"));
-        c.update(add("milk"));
-        cluster.settle();
-        assertThat(faults(b).forks()).hasSize(2);
     }
 
     // --- bad updates

@@ -17,7 +17,6 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
-import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
@@ -89,26 +88,6 @@ class JsonDocumentsTest {
         return status.lost().latest().stream()
                 .map(write -> write.field().text() + " " + write.value() + " " + write.by().name())
                 .toList();
-    }
-
-    @Test
-    void aDocumentIsRefusedUntilEveryMemberIsUpgraded() {
-        var mixed = new Cluster("a", "b");
-        run(mixed, Release.LEVEL_TWO, "a", "b");
-        run(mixed, Release.ANNOUNCED, "a");
-        assertThat(mixed.machine("a").update(set(JsonPlace.ROOT, "1")).toString())
-                .contains("Refused", "every member", "b#2");
-        run(mixed, Release.ANNOUNCED, "b");
-        assertThat(mixed.machine("a").update(set(JsonPlace.ROOT, "1")))
-                .isInstanceOf(Response.Updated.class);
-    }
-
-    private static void run(Cluster cluster, Release release, String... names) {
-        for (var name : names) {
-            cluster.releases.put(name, release);
-            cluster.machine(name).restart();
-        }
-        cluster.settle();
     }
 
     @Test
@@ -350,16 +329,10 @@ class JsonDocumentsTest {
     }
 
     @Test
-    void aGreatIntegerIsIncrementedOnceEveryMemberKeepsItsDigits() {
-        var mixed = new Cluster("a", "b");
-        run(mixed, Release.LEVEL_THREE, "a", "b");
-        run(mixed, Release.ANNOUNCED, "a");
-        var upgraded = mixed.machine("a");
-        upgraded.update(changes("set $ {'n':9223372036854775808,'m':1}; increment $.m 1"));
-        assertThat(upgraded.update(increment()).toString()).contains("Refused", "every member");
-        run(mixed, Release.ANNOUNCED, "b");
-        upgraded.update(increment());
-        assertThat(upgraded.view.read(KEY).value())
+    void aGreatIntegerKeepsItsDigits() {
+        a.update(changes("set $ {'n':9223372036854775808,'m':1}; increment $.m 1"));
+        a.update(increment());
+        assertThat(a.view.read(KEY).value())
                 .isEqualTo(json("{'n':9223372036854775809,'m':2}").bytes());
     }
 

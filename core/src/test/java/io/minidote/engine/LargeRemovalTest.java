@@ -4,21 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
-import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.state.Location;
-import io.minidote.state.MemoryLimit;
-import io.minidote.store.Layout;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The work of both replicas, as allocated bytes, for the deletion of a large hash.
@@ -73,32 +67,5 @@ class LargeRemovalTest {
     void anIncrementATimeToLiveAndAConcurrentUpdateDoNotMakeItReadAllFields() {
         deletion(200); // loads the classes
         assertThat(deletion(FIELDS)).isLessThan(50L * FIELDS);
-    }
-
-    @Tag("slow")
-    @Test
-    void aHugeResetNeedsRoomWhileAnEarlierReleaseMustApplyIt() {
-        var asked = new ArrayList<Long>();
-        cluster.layout = Layout.TINY.within(asked::add);
-        cluster.memory.put("a", new MemoryLimit(100 << 20, 100 << 20));
-        cluster.releases.put("a", Release.LEVEL_FIVE);
-        a.restart();
-        cluster.settle();
-        cluster.cut("a", "b");
-        for (var i = 0; i <= 50_000; i += 200) {
-            a.update(
-                    IntStream.range(i, i + 200)
-                            .mapToObj(field ->
-                                    update(
-                                            new Field<>(Bytes.of(field), StringValue.TYPE)
-                                                    .change(
-                                                            new StringValue.Operation.Increment(
-                                                                    1))))
-                            .toArray(Change<?, ?, ?>[]::new));
-        }
-        a.update(new Change<>(HASH.map(), new RecursiveResetMap.Operation.Reset()));
-        assertThat(a.view.read(HASH.object(Deletions.TYPE))).isEqualTo(Deletions.TYPE.empty());
-        assertThat(a.view.read(HASH.map()).exists()).isFalse();
-        assertThat(asked).isNotEmpty().allMatch(bytes -> bytes > 10 << 20);
     }
 }

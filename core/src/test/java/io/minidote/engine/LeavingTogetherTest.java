@@ -7,11 +7,9 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
-import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,74 +216,16 @@ class LeavingTogetherTest extends RemovalScenario {
         assertThat(staying()).containsExactly(at("a"));
     }
 
-    /// The earlier release withdraws no ticket. It announces its run, as each start does.
-    @Test
-    void aMemberThatWasRolledBackKeepsNoOtherWaiting() {
-        start("ab");
-        for (var name : List.of("a", "b")) {
-            cluster.releases.put(name, Release.ANNOUNCED);
-            at(name).restart();
-        }
-        cluster.settle();
-        leave("a");
-        runEarlierRelease("a");
-        at("a").step(new Input.CheckIdentity(Duration.ofSeconds(1)));
-        cluster.settle();
-        leave("b");
-        cluster.settle();
-        assertThat(staying()).containsExactly(at("a"));
-    }
-
-    private void runEarlierRelease(String name) {
-        cluster.releases.put(name, Release.LEVEL_FOUR);
-        at(name).restart();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ab", "abc"})
-    void aMemberOfAnEarlierReleaseLeavesFirst(String members) {
-        start(members);
-        runEarlierRelease("b");
-        cluster.settle();
-        leave("ab");
-        cluster.settle();
-        assertThat(at("b").answer("leave")).isEqualTo(LEFT);
-        assertThat(staying()).hasSize(1);
-        assertIsTheOnlyMember(staying().getFirst());
-    }
-
-    /// b accepts no updates from then on, so it never confirms the announcement of a.
-    private void announceBesideAnEarlierRelease(String members) {
-        start(members);
-        runEarlierRelease("b");
-        cluster.settle();
-        leave("a", 15);
-        runUntil(cluster, () -> hasAnnounced("a"));
-        leave("b", 25);
-        cluster.settle();
-    }
-
-    @Test
-    void bothLeaveIfAnEarlierReleaseIsAskedJustAfterAnAnnouncement() {
-        announceBesideAnEarlierRelease("abc");
-        assertThat(at("a").answer("leave")).isEqualTo(LEFT);
-        cluster.cutOff("a");
-        assertThat(at("b").answer("leave")).isEqualTo(LEFT);
-        cluster.cutOff("b");
-        assertIsTheOnlyMember(at("c"));
-    }
-
     @Test
     void theDataIsKeptIfNoMemberConfirmsTheAnnouncement() {
-        announceBesideAnEarlierRelease("ab");
-        cluster.settle();
-        assertThat(refusal(at("a").answer("leave"))).contains("comes back as a new one");
+        start("ab");
+        leave("a", 15);
+        cluster.fate = message -> hasAnnounced("a") ? List.of() : List.of(message);
+        cluster.pass(20_000);
         assertThat(at("a").renew).isTrue();
+        assertThat(refusal(at("a").answer("leave"))).contains("comes back as a new one");
+        cluster.fate = List::of;
         at("a").restartAs(new ReplicaId("a", 8));
-        cluster.settle();
-        assertThat(at("b").startOver).as(at("b").answer("leave").toString()).isTrue();
-        cluster.releases.clear();
-        cluster.wipe("b", 9);
         cluster.settle();
         cluster.settle();
         assertThat(membership(at("b")).remaining()).containsExactly(at("a").id, at("b").id);

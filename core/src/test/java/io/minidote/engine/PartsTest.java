@@ -12,7 +12,6 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.execution.PointInTimeReplay;
-import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
@@ -171,16 +170,6 @@ class PartsTest {
         a.growth = 10_000;
         assertThat(rename(1)).isInstanceOf(Response.NoRoom.class);
         bothHave(FIELDS, 0);
-    }
-
-    @Test
-    void partsWaitForFormatLevelTwo() {
-        cluster.releases.put("a", Release.ANNOUNCED);
-        cluster.releases.put("b", Release.LEVEL_ONE);
-        a.restart();
-        b.restart();
-        cluster.settle();
-        assertThat(rename(1 << 30).toString()).contains("limit.transaction");
     }
 
     /// Without peers the removal is as short as a winning deletion.

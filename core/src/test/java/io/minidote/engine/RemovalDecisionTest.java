@@ -261,6 +261,7 @@ class RemovalDecisionTest extends RemovalScenario {
         cluster.settle();
         cluster.cut.clear();
         cluster.settle();
+        cluster.settle();
         assertThat(cluster.machine("c").startOver).isTrue();
         assertThat(cluster.machine("d").startOver).isTrue();
         assertThat(cluster.machine("d").update(increment(1))).isInstanceOf(Response.Loading.class);

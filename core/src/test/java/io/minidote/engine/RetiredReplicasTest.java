@@ -205,19 +205,6 @@ class RetiredReplicasTest extends RemovalScenario {
     }
 
     @Test
-    void noMarkIsIssuedWhileAMemberRunsTheEarlierRelease() {
-        var cluster = announcing(Release.LEVEL_SIX);
-        run(cluster, Release.ANNOUNCED, "a", "c");
-        replace(cluster, FIRST);
-        cluster.settle();
-        assertThat(folds(cluster.machine("a")).marks()).isEmpty();
-
-        run(cluster, Release.ANNOUNCED, "b");
-
-        assertThat(folds(cluster.machine("a")).marks()).map(Folds.Mark::retired).containsOnly(C);
-    }
-
-    @Test
     void digestsAreEqualBeforeAndAfterAStableMark() {
         var cluster = announcing(Release.ANNOUNCED);
         var a = cluster.machine("a");

@@ -139,8 +139,11 @@ class ReturnWaitTest extends RemovalScenario {
 
     @Test
     void aSuccessorThatWaitsNamesItsObstacleAndLetsTheOperatorRemoveIt() {
-        cluster.releases.put("a", Release.LEVEL_SIX);
-        a.restart();
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.Removal
+                                ? List.of()
+                                : List.of(message);
         forgetWhileAnotherIsAway(true);
         assertThat(c.startOver).isTrue();
 

@@ -319,10 +319,9 @@ class SharedTransactionTest {
         "a, ANNOUNCED, 2",
         "a b, ANNOUNCED, 2",
         "a b c d e, ANNOUNCED, 2",
-        "a b, LEVEL_TWO, 6"
+        "a b, LEVEL_SEVEN, 2"
     })
-    void aBatchSharesATransactionAtOneListIfAllMembersReadSections(
-            String names, Release release, int expected) {
+    void aBatchSharesATransactionAtOneList(String names, Release release, int expected) {
         var cluster = Cluster.running(names.split(" ", -1));
         for (var name : names.split(" ", -1)) {
             cluster.releases.put(name, name.equals("a") ? Release.ANNOUNCED : release);

@@ -9,7 +9,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.ScoredSet;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
@@ -19,7 +18,6 @@ import io.minidote.replica.Response;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +31,7 @@ class UpgradeTest {
     private static Cluster earlier(String... names) {
         var cluster = new Cluster(names);
         for (var name : names) {
-            run(cluster, name, Release.EARLIER);
+            run(cluster, name, Release.LEVEL_SEVEN);
         }
         cluster.settle();
         return cluster;
@@ -57,7 +55,7 @@ class UpgradeTest {
                 .update(
                         VectorClock.EMPTY,
                         writing -> {
-                            seen[0] = writing.isUpgraded();
+                            seen[0] = writing.level() == Upgrade.LEVEL;
                             return new Intent.Outcome.Done("looked");
                         });
         return seen[0];
@@ -68,33 +66,13 @@ class UpgradeTest {
         var cluster = earlier("a", "b", "c");
         upgrade(cluster, "a", "b");
         assertThat(isUpgraded(cluster, "a")).isFalse();
-        assertThat(cluster.machine("b").view.isUpgraded()).isFalse();
+        assertThat(cluster.machine("b").view.level()).isEqualTo(7);
 
         upgrade(cluster, "c");
         for (var name : List.of("a", "b", "c")) {
             assertThat(isUpgraded(cluster, name)).as(name).isTrue();
-            assertThat(cluster.machine(name).view.isUpgraded()).as(name).isTrue();
+            assertThat(cluster.machine(name).view.level()).as(name).isEqualTo(Upgrade.LEVEL);
         }
-    }
-
-    /// Also where the caller has not asked `Writing#isUpgraded`.
-    @Test
-    void newEffectsAreRefusedUntilThen() {
-        var scores = new Key<>(Bytes.of("0"), Bytes.of("scores"), ScoredSet.TYPE);
-        var raise =
-                new ScoredSet.Operation.AddIf(
-                        ScoredSet.Condition.IF_GREATER,
-                        Map.of(Bytes.of("x"), new ScoredSet.Score(1)));
-        var cluster = earlier("a", "b");
-        upgrade(cluster, "a");
-        assertThat(cluster.machine("a").update(new Change<>(scores, raise)))
-                .isInstanceOfSatisfying(
-                        Response.Refused.class,
-                        refused -> assertThat(refused.why()).contains("waiting for [a#", "b#"));
-
-        upgrade(cluster, "b");
-        assertThat(cluster.machine("a").update(new Change<>(scores, raise)))
-                .isInstanceOf(Response.Updated.class);
     }
 
     @Test
@@ -115,7 +93,7 @@ class UpgradeTest {
     void aMemberThatIsDowngradedInTimeIsWaitedFor() {
         var cluster = earlier("a", "b");
         upgrade(cluster, "a");
-        run(cluster, "a", Release.EARLIER);
+        run(cluster, "a", Release.LEVEL_SEVEN);
         cluster.settle();
         upgrade(cluster, "b");
         assertThat(isUpgraded(cluster, "b")).isFalse();
@@ -151,7 +129,7 @@ class UpgradeTest {
         cluster.cut("a", "b");
         run(cluster, "b", Release.ANNOUNCED);
         cluster.wipe("c", 9);
-        run(cluster, "c", Release.EARLIER);
+        run(cluster, "c", Release.LEVEL_SEVEN);
         cluster.heal("b", "c");
         cluster.settle();
         assertThat(cluster.machine("b").view.membership().members())
@@ -169,7 +147,7 @@ class UpgradeTest {
         var cluster = earlier("a", "b", "c");
         upgrade(cluster, "a", "b", "c");
         cluster.wipe("c", 9);
-        run(cluster, "c", Release.EARLIER);
+        run(cluster, "c", Release.LEVEL_SEVEN);
         cluster.settle();
         assertThat(cluster.machine("c").notes).anyMatch(note -> note.contains("upgrade this node"));
         assertThat(cluster.machine("a").view.membership().members())
@@ -191,8 +169,12 @@ class UpgradeTest {
         cluster.wipe("c", 9);
         run(cluster, "c", Release.ANNOUNCED);
         cluster.settle();
-        assertThat(cluster.machine("a").published).isNotEmpty().allMatch(View::isUpgraded);
-        assertThat(cluster.machine("b").published).isNotEmpty().allMatch(View::isUpgraded);
+        assertThat(cluster.machine("a").published)
+                .isNotEmpty()
+                .allMatch(view -> view.level() == Upgrade.LEVEL);
+        assertThat(cluster.machine("b").published)
+                .isNotEmpty()
+                .allMatch(view -> view.level() == Upgrade.LEVEL);
         assertThat(isUpgraded(cluster, "c")).isTrue();
     }
 
@@ -216,7 +198,7 @@ class UpgradeTest {
         assertThat(cluster.machine("a").published)
                 .filteredOn(view -> !view.membership().members().isEmpty())
                 .isNotEmpty()
-                .allMatch(View::isUpgraded);
+                .allMatch(view -> view.level() == Upgrade.LEVEL);
     }
 
     @Test
@@ -249,46 +231,21 @@ class UpgradeTest {
         return Stream.of("a", "b", "c").map(name -> cluster.machine(name).view.level()).toList();
     }
 
-    private static Cluster ofLevelOne() {
-        var cluster = earlier("a", "b", "c");
-        List.of("a", "b", "c").forEach(name -> run(cluster, name, Release.LEVEL_ONE));
-        cluster.settle();
-        return cluster;
-    }
-
     @Test
-    void theLevelIsThatOfTheOldestMember() {
+    void aMemberThatGoesBackHoldsTheLevel() {
         var cluster = earlier("a", "b", "c");
-        run(cluster, "b", Release.LEVEL_ONE);
-        upgrade(cluster, "a");
-        assertThat(levels(cluster)).containsOnly(0);
-        upgrade(cluster, "c");
-        assertThat(levels(cluster)).containsOnly(1);
-        run(cluster, "b", Release.LEVEL_TWO);
-        cluster.settle();
-        assertThat(levels(cluster)).containsOnly(2);
-        run(cluster, "b", Release.LEVEL_THREE);
-        cluster.settle();
-        assertThat(levels(cluster)).containsOnly(3);
-        upgrade(cluster, "b");
-        assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
-    }
-
-    @Test
-    void aMemberThatGoesBackToLevelOneHoldsTheLevel() {
-        var cluster = ofLevelOne();
         cluster.machine("b").published.clear();
         upgrade(cluster, "a");
-        run(cluster, "a", Release.LEVEL_ONE);
+        run(cluster, "a", Release.LEVEL_SEVEN);
         upgrade(cluster, "b", "c");
-        assertThat(cluster.machine("b").published).extracting(View::level).containsOnly(1);
+        assertThat(cluster.machine("b").published).extracting(View::level).containsOnly(7);
         upgrade(cluster, "a");
         assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }
 
     @Test
     void aMemberThatHasGoneBackUnderAHoldGetsNoNewMessage() {
-        var cluster = ofRelease(Release.LEVEL_SEVEN, "a", "b", "c");
+        var cluster = earlier("a", "b", "c");
         upgrade(cluster, "a");
         cluster.machine("a").ask(id -> new Input.ChangeLevelHold(id, true));
         upgrade(cluster, "b", "c");
@@ -314,29 +271,22 @@ class UpgradeTest {
     }
 
     @Test
-    void levelOneJoinsUntilLevelTwoIsRequired() {
-        var cluster = ofLevelOne();
+    void theEarlierReleaseJoinsUntilTheNewLevelIsRequired() {
+        var cluster = earlier("a", "b", "c");
         upgrade(cluster, "a");
         cluster.wipe("c", 9);
-        run(cluster, "c", Release.LEVEL_ONE);
+        run(cluster, "c", Release.LEVEL_SEVEN);
         cluster.settle();
         assertThat(cluster.machine("a").view.membership().members())
                 .contains(new ReplicaId("c", 9));
-        assertThat(levels(cluster)).containsOnly(1);
+        assertThat(levels(cluster)).containsOnly(7);
         upgrade(cluster, "b", "c");
         cluster.wipe("c", 10);
-        run(cluster, "c", Release.LEVEL_ONE);
+        run(cluster, "c", Release.LEVEL_SEVEN);
         cluster.settle();
         assertThat(cluster.machine("c").notes).anyMatch(note -> note.contains("upgrade this node"));
         upgrade(cluster, "c");
         assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
-    }
-
-    private static Cluster ofRelease(Release release, String... names) {
-        var cluster = earlier(names);
-        List.of(names).forEach(name -> run(cluster, name, release));
-        cluster.settle();
-        return cluster;
     }
 
     private static void upgradeWithHold(Cluster cluster, String name) {
@@ -353,7 +303,7 @@ class UpgradeTest {
 
     @Test
     void aHoldOutlastsRestartsAndTheMemberThatMadeIt() {
-        var cluster = ofRelease(Release.LEVEL_FIVE, "a", "b", "c");
+        var cluster = earlier("a", "b", "c");
         upgrade(cluster, "a", "b");
         upgradeWithHold(cluster, "c");
         upgrade(cluster, "a", "b", "c");
@@ -361,10 +311,10 @@ class UpgradeTest {
         cluster.settle();
         assertThat(cluster.machine("a").view.membership().members())
                 .contains(new ReplicaId("c", 9));
-        assertThat(levels(cluster)).containsOnly(5);
+        assertThat(levels(cluster)).containsOnly(7);
 
         cluster.wipe("c", 10);
-        run(cluster, "c", Release.LEVEL_FIVE);
+        run(cluster, "c", Release.LEVEL_SEVEN);
         cluster.settle();
         assertThat(cluster.machine("a").view.membership().members())
                 .contains(new ReplicaId("c", 10));
@@ -376,20 +326,20 @@ class UpgradeTest {
 
     @Test
     void aReleaseWaitsForAMemberThatWentBack() {
-        var cluster = ofRelease(Release.LEVEL_FIVE, "a", "b", "c");
+        var cluster = earlier("a", "b", "c");
         upgrade(cluster, "a");
         hold(cluster, "a", true);
         upgrade(cluster, "b", "c");
-        run(cluster, "c", Release.LEVEL_FIVE);
+        run(cluster, "c", Release.LEVEL_SEVEN);
         hold(cluster, "a", false);
-        assertThat(levels(cluster)).containsOnly(5);
+        assertThat(levels(cluster)).containsOnly(7);
         upgrade(cluster, "c");
         assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }
 
     @Test
     void aHoldWinsOverAConcurrentRelease() {
-        var cluster = ofRelease(Release.LEVEL_FIVE, "a", "b", "c");
+        var cluster = earlier("a", "b", "c");
         upgradeWithHold(cluster, "a");
         upgrade(cluster, "b");
         cluster.isolate("a");
@@ -397,7 +347,7 @@ class UpgradeTest {
         hold(cluster, "b", true);
         cluster.heal("a");
         upgrade(cluster, "c");
-        assertThat(levels(cluster)).containsOnly(5);
+        assertThat(levels(cluster)).containsOnly(7);
     }
 
     @Test
@@ -405,13 +355,6 @@ class UpgradeTest {
         var cluster = earlier("a", "b");
         upgrade(cluster, "a");
         upgradeWithHold(cluster, "b");
-        var scores = new Key<>(Bytes.of("0"), Bytes.of("scores"), ScoredSet.TYPE);
-        var raise =
-                new ScoredSet.Operation.AddIf(
-                        ScoredSet.Condition.IF_GREATER,
-                        Map.of(Bytes.of("x"), new ScoredSet.Score(1)));
-        assertThat(cluster.machine("a").update(new Change<>(scores, raise)).toString())
-                .contains("level 0 is held", "release-level");
         assertThat(
                         cluster.machine("a")
                                 .update(
@@ -420,7 +363,7 @@ class UpgradeTest {
                                                 new Intent.Outcome.Refused(
                                                         writing.levelRefusal("too early")))
                                 .toString())
-                .contains("level 0 is held");
+                .contains("level 7 is held", "release-level");
     }
 
     @Test

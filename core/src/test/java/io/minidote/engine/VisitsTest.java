@@ -8,7 +8,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Machine;
-import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import java.time.Instant;
@@ -70,24 +69,6 @@ class VisitsTest extends RemovalScenario {
             visit(3);
             hub.restart();
         }
-        assertThat(cluster.machines.values()).noneMatch(machine -> machine.startOver);
-    }
-
-    @Test
-    void membersOfTheEarlierReleaseFollowTheRetirementOfAGroup() {
-        hub = cluster.machine("a");
-        List.of("b", "c", "d").forEach(name -> cluster.releases.put(name, Release.LEVEL_SIX));
-        begin();
-        for (var turn = 0; turn < 5; turn++) {
-            cluster.wipe("d", 100 + turn);
-            visit(6, turn % 2 == 0 ? "b" : "c", "d");
-            cluster.machine("d").update(increment(1));
-            cluster.pass(500);
-        }
-        assertThat(membership(hub).retired()).hasSize(4);
-        cluster.cut.clear();
-        assertGoesOnWithout(cluster, new ReplicaId("d", 103));
-        assertThat(hub.value(COUNTER)).isEqualTo(5L);
         assertThat(cluster.machines.values()).noneMatch(machine -> machine.startOver);
     }
 

@@ -9,7 +9,6 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
-import io.minidote.membership.Release;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.CopyRule;
@@ -20,7 +19,6 @@ import io.minidote.replica.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class WriteCopiesTest {
@@ -189,23 +187,6 @@ class WriteCopiesTest {
         cluster.heal("a");
         cluster.settle();
         assertThat(a.answer("early")).isInstanceOf(Response.Updated.class);
-    }
-
-    @Test
-    void peersOfAnEarlierReleaseCountByTheirRegularReports() {
-        cluster.releases.putAll(
-                Map.of("a", Release.ANNOUNCED, "b", Release.LEVEL_THREE, "c", Release.EARLIER));
-        cluster.machines.values().forEach(Machine::restart);
-        require(a, "east", 3, 1);
-        cluster.settle();
-        cluster.fate =
-                message -> {
-                    assertThat(message.content()).isNotInstanceOf(PeerMessage.AskForReport.class);
-                    return List.of(message);
-                };
-        ask("add", ADD);
-        cluster.pass(50);
-        assertThat(a.answer("add")).isInstanceOf(Response.Updated.class);
     }
 
     @Test

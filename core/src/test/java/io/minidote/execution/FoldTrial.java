@@ -1,7 +1,7 @@
 package io.minidote.execution;
 
+import io.minidote.crdt.StringValue;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Stability;
@@ -242,11 +242,15 @@ final class FoldTrial {
 
     private boolean hasFolded(View view) {
         return view.objects().get(Folds.KEY).exists()
-                && keys.stream().anyMatch(key -> isFolded(key.key(), view));
+                && keys.stream().anyMatch(key -> isFolded(view.objects().get(key.key())));
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> boolean isFolded(Key<S, O, E> key, View view) {
-        return key.type().stateLevel(view.objects().get(key)) == Capability.FOLDS.level();
+    private static boolean isFolded(Object state) {
+        return switch (state) {
+            case ResettableCounter counter -> counter.totals().hasFolded();
+            case StringValue string -> string.adjusted().totals().hasFolded();
+            default -> false;
+        };
     }
 
     private static Effect<?, ?, ?> withoutFoldedName(Effect<?, ?, ?> effect) {

@@ -7,7 +7,6 @@ import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
-import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import java.time.Instant;
@@ -26,7 +25,7 @@ class LifeTest implements LifeContext {
     private record Asked() implements CallId {}
 
     private final List<Action> actions = new ArrayList<>();
-    private final Life life = new Life(SELF, Release.ANNOUNCED, this);
+    private final Life life = new Life(SELF, this);
     private Membership members = Membership.NONE.founded(1, SELF);
     private boolean isChecked = true;
     private boolean isNameInUse;

@@ -3,7 +3,6 @@ package io.minidote.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.crdt.ScoredSet;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -11,19 +10,16 @@ import org.junit.jupiter.api.Test;
 
 class ChangeSizeTest {
 
-    private static final int BULK = Capability.BULK_VALUES.level();
-
     @Test
-    void bulkAddIsChargedAsAnOrdinaryOneBelowItsLevel() {
+    void bulkAddIsChargedLessThanAnOrdinaryOne() {
         var members =
                 IntStream.range(0, 100)
                         .mapToObj(i -> new ScoredSet.Scored(i, Bytes.of(i)))
                         .toList();
         var bulk = ScoredSet.Operation.Add.of(members);
         var ordinary = new ScoredSet.Operation.Add(Map.copyOf(bulk.scores()));
-        var listed = ChangeSize.ofOperation(ordinary, BULK).heap();
+        var listed = ChangeSize.ofOperation(ordinary).heap();
 
-        assertThat(ChangeSize.ofOperation(bulk, BULK - 1).heap()).isEqualTo(listed);
-        assertThat(ChangeSize.ofOperation(bulk, BULK).heap()).isLessThan(listed / 2);
+        assertThat(ChangeSize.ofOperation(bulk).heap()).isLessThan(listed / 2);
     }
 }

@@ -100,7 +100,7 @@ public final class AddWinsSet
     @Override
     public Prepared<Operation> prepare(Operation operation, ReplicaId self, int level) {
         return switch (operation) {
-            case Operation.Add(BulkList<Bytes> elements) when !Capability.BULK_VALUES.isIn(level) ->
+            case Operation.Add(BulkList<Bytes> elements) when Capability.isPlain(level) ->
                     Prepared.as(new Operation.Add(List.copyOf(elements)));
             case Operation.Add(var elements) ->
                     elements.isEmpty() ? Prepared.nothing() : Prepared.as(operation);
@@ -254,13 +254,6 @@ public final class AddWinsSet
                             new Operation.Add(BulkList.ofNames(BulkEntries.of(set.members))))) {
                 LISTED.writer().accept(set, sink);
             }
-        }
-
-        @Override
-        public int effectLevel(Operation effect) {
-            return effect instanceof Operation.Add(BulkList<Bytes> _)
-                    ? Capability.BULK_VALUES.level()
-                    : 0;
         }
 
         @Override

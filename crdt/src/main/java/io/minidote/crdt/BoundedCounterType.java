@@ -30,7 +30,6 @@ final class BoundedCounterType extends DeclaredType<BoundedCounter, Operation, E
     BoundedCounterType() {
         super(
                 "counter_b",
-                0,
                 BoundedCounter.EMPTY,
                 Pieces.sum(BoundedCounter::value, Operation.Increment::new, true),
                 Extent.scalar(),

@@ -41,20 +41,19 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// @param self the replica that received the operation
     Prepared<E> prepare(O operation, ReplicaId self);
 
-    /// The same for a type that has cheaper effects at a higher format level.
+    /// The same with the cheaper effects of a format level, in place of the plain ones.
     ///
     /// @param level the highest one that every member accepts
     default Prepared<E> prepare(O operation, ReplicaId self, int level) {
         return prepare(operation, self);
     }
 
-    /// Whether a reset at this format level has to visit each element, because its effect names
-    /// some.
-    default boolean scansToReset(int level) {
+    /// Whether a reset has to visit each element, because its effect names some.
+    default boolean scansToReset() {
         return false;
     }
 
-    /// The number of elements that the effect of a reset names, at the newest format level.
+    /// The number of elements that the effect of a reset names.
     default long namedByReset() {
         return 0;
     }

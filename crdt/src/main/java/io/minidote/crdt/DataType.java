@@ -83,12 +83,16 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return false;
     }
 
-    /// The lowest format level that has the effect. It is written only once every member accepts
-    /// that level.
-    int effectLevel(E effect);
+    /// The format level that the effect needs, or 0 if the previous release has it. It is written
+    /// only once every member accepts that level.
+    default int effectLevel(E effect) {
+        return 0;
+    }
 
     /// The same for the bytes of [#writeState]. The empty state has level 0.
-    int stateLevel(S state);
+    default int stateLevel(S state) {
+        return 0;
+    }
 
     /// The greatest length at which a state is kept in memory as bytes, which each use decodes;
     /// longer ones are kept as objects. As objects a state takes up to thirty times as much memory.

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S, O, E> {
 
     private final String name;
-    private final int level;
     private final S empty;
     private final Pieces<S, O> pieces;
     private final Extent<S> extent;
@@ -18,16 +17,8 @@ abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S
     /// Set by [DataTypes], and read only there: each update asks for it several times.
     int number;
 
-    /// @param level the format level of the release that added the type
-    DeclaredType(
-            String name,
-            int level,
-            S empty,
-            Pieces<S, O> pieces,
-            Extent<S> extent,
-            String meaning) {
+    DeclaredType(String name, S empty, Pieces<S, O> pieces, Extent<S> extent, String meaning) {
         this.name = name;
-        this.level = level;
         this.empty = empty;
         this.pieces = pieces;
         this.extent = extent;
@@ -75,16 +66,6 @@ abstract class DeclaredType<S extends Crdt<S, O, E>, O, E> implements DataType<S
             reset = found;
         }
         return found;
-    }
-
-    @Override
-    public int effectLevel(E effect) {
-        return level;
-    }
-
-    @Override
-    public int stateLevel(S state) {
-        return level == 0 || state.equals(empty) ? 0 : level;
     }
 
     @Override

@@ -121,7 +121,6 @@ public record Deletions(DotFun<HybridTime> made)
         Type() {
             super(
                     "deletions",
-                    1,
                     NONE,
                     new Pieces<>(
                             (_, _) -> {},

@@ -16,9 +16,6 @@ public sealed interface Edit extends StringValue.Operation, Weighed {
     /// together can exceed it.
     int LONGEST = 512 << 20;
 
-    /// The same limit in the previous release, 8 MiB.
-    int EARLIER_LONGEST = 8 << 20;
-
     record Append(Bytes bytes) implements Edit {
         @Override
         public long weight() {
@@ -98,11 +95,6 @@ public sealed interface Edit extends StringValue.Operation, Weighed {
             case Append _, IncrementField _ -> false;
             case SetRange _, SetBit _, SetField _ -> true;
         };
-    }
-
-    /// Whether the previous release can read it.
-    default boolean isEarlier() {
-        return reaches() <= EARLIER_LONGEST;
     }
 
     /// Number of bytes that it appends to any string.

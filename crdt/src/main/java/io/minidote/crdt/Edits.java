@@ -205,11 +205,6 @@ final class Edits implements Weighed {
                 StreamSupport.stream(open.spliterator(), false));
     }
 
-    /// Whether all increments that the edits have seen are integers.
-    boolean areWhole() {
-        return isEmpty() || stream().allMatch(entry -> OriginTotals.areWhole(entry.seen));
-    }
-
     boolean contains(Dot dot) {
         return stream().anyMatch(entry -> entry.dot.equals(dot));
     }

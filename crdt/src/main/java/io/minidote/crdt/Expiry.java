@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// A life that can never count again is dropped once it is stable: every update that could replace
 /// the winning life has seen both.
 ///
-/// The previous release knew only rule 2, and no times: a life that it wrote always counts.
+/// A life without a time always counts; old logs and snapshots have such lives.
 ///
 /// @param lives those that no later update of this object has seen
 public record Expiry(DotFun<Expiry.Life> lives)

@@ -1,7 +1,6 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
@@ -20,15 +19,15 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
     private static final int PERSIST = 2;
     private static final int RESET = 3;
 
-    // The previous release does not know these.
+    // These have times.
     private static final int GIVE = 4;
     private static final int GIVE_AS_BEFORE = 5;
     private static final int FREE = 6;
     private static final int FREE_AS_BEFORE = 7;
     private static final int LEAVE = 8;
 
-    /// Written in place of the number of lives, which is never 0 in the previous release. It means
-    /// that each life has a time.
+    /// Written in place of the number of lives, which is never 0 in the untimed form. It means that
+    /// each life has a time.
     private static final int TIMED = 0;
 
     private static final int UNTIMED = 0;
@@ -36,7 +35,6 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
     ExpiryType() {
         super(
                 "expiry",
-                0,
                 Expiry.EMPTY,
                 Pieces.word(
                         life -> Bytes.of(life.value()),
@@ -113,12 +111,18 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
 
     @Override
     public void writeState(Expiry state, CausalWriter out) {
-        if (stateLevel(state) == 0 && !state.lives().isEmpty()) {
+        if (isUntimed(state)) {
             state.lives().write(out, (_, life) -> out.writeVarint(life.until()));
         } else {
             out.writeVarint(TIMED);
             state.lives().write(out, (_, life) -> write(life, out));
         }
+    }
+
+    /// Whether it has lives, and none of them has a time. Such a state has a shorter form.
+    private static boolean isUntimed(Expiry state) {
+        return !state.lives().isEmpty()
+                && !state.lives().anyMatch(entry -> entry.value().isTimed());
     }
 
     private static void write(Life life, CausalWriter out) {
@@ -146,7 +150,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
         }
         var start = in.position();
         var state = new Expiry(DotFun.read(in, _ -> read(in)));
-        if (!state.lives().isEmpty() && stateLevel(state) == 0) {
+        if (isUntimed(state)) {
             throw in.malformed(start, "a life of which it is known when it was given", "none");
         }
         return state;
@@ -210,21 +214,5 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
         var given = in.readVarint(Life.UNTIMED - 1, "when it was given");
         var since = keeps ? in.readVarint(given - 1, "an earlier time") : given;
         return new Life(kind, until, given, since);
-    }
-
-    @Override
-    public int effectLevel(Operation effect) {
-        return effect instanceof Operation.ExpireAt
-                        || effect instanceof Operation.Persist
-                        || effect instanceof Operation.Reset
-                ? 0
-                : Capability.EXTENDED_DATA.level();
-    }
-
-    @Override
-    public int stateLevel(Expiry state) {
-        return state.lives().anyMatch(entry -> entry.value().isTimed())
-                ? Capability.EXTENDED_DATA.level()
-                : 0;
     }
 }

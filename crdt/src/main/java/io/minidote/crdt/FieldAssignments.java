@@ -36,13 +36,13 @@ public final class FieldAssignments {
         if (strings.size() == 1) {
             return List.of(single(strings.getFirst()));
         }
-        return !Capability.FIELD_ASSIGNMENTS.isIn(level) || strings.isEmpty()
+        return Capability.isPlain(level) || strings.isEmpty()
                 ? strings.stream().map(FieldAssignments::single).toList()
                 : List.of(new Operation.Assign(strings));
     }
 
     static void pieces(RecursiveResetMap map, Pieces.Sink sink) {
-        if (sink.takesAllVerbs() && Capability.BULK_VALUES.isIn(sink.level())) {
+        if (sink.takesAllVerbs() && !Capability.isPlain(sink.level())) {
             copy(map.fields(), sink);
         } else if (sink.takesAllVerbs() && map.onlyStrings()) {
             var words = new ArrayList<Bytes>(2 * map.size());
@@ -106,7 +106,7 @@ public final class FieldAssignments {
         var words = all.iterator();
         if (verb == Pieces.Verb.FIELDS
                 && all.size() >= 2 * BulkEntries.FROM
-                && Capability.BULK_VALUES.isIn(target.level())) {
+                && !Capability.isPlain(target.level())) {
             var bulk = new BulkEntries.Builder(BULK);
             var longer = new ArrayList<Map.Entry<Bytes, Bytes>>();
             while (words.hasNext()) {
@@ -188,7 +188,7 @@ public final class FieldAssignments {
         var strings = assign.strings();
         if (strings instanceof BulkList<?> list) {
             // A bulk effect names no increments that its issuer has seen.
-            if (Capability.BULK_VALUES.isIn(level)
+            if (!Capability.isPlain(level)
                     && (fields.strings() == 0 || !fields.objects().resets().needsNames())) {
                 return effect(list.bulk());
             }

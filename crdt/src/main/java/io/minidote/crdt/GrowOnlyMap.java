@@ -154,7 +154,6 @@ public record GrowOnlyMap(Fields fields)
         Type() {
             super(
                     "map_go",
-                    0,
                     EMPTY,
                     new Pieces<>(
                             (map, sink) -> map.fields.pieces(sink),

@@ -1,7 +1,6 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -228,7 +227,6 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
         HyperLogLogType() {
             super(
                     "hyperloglog",
-                    0,
                     HyperLogLog.EMPTY,
                     Pieces.one(
                             Pieces.Verb.ADD,
@@ -257,11 +255,6 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
         @Override
         public boolean removes(Effect effect) {
             return effect instanceof Effect.Reset;
-        }
-
-        @Override
-        public int stateLevel(HyperLogLog state) {
-            return state.adds().hasFolded() ? Capability.FOLDS.level() : 0;
         }
 
         @Override

@@ -46,9 +46,6 @@ import org.jspecify.annotations.Nullable;
 public record JsonDocument(Content content, Shortening shortening)
         implements Crdt<JsonDocument, JsonOperation, JsonEffect> {
 
-    /// The format level of the type. See also [Content#EXTENDED].
-    public static final int LEVEL = Capability.DOCUMENTS.level();
-
     public static final JsonDocument EMPTY = new JsonDocument(Content.EMPTY, Shortening.NONE);
 
     public static final DataType<JsonDocument, JsonOperation, JsonEffect> TYPE =
@@ -61,7 +58,7 @@ public record JsonDocument(Content content, Shortening shortening)
 
     @Override
     public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self) {
-        return prepare(operation, self, LEVEL);
+        return prepare(operation, self, Capability.PLAIN_LEVEL);
     }
 
     @Override
@@ -197,7 +194,6 @@ public record JsonDocument(Content content, Shortening shortening)
         JsonDocumentType() {
             super(
                     "json",
-                    Capability.DOCUMENTS.level(),
                     JsonDocument.EMPTY,
                     new Pieces<>(
                             (document, sink) -> JsonPieces.write(document.root(), sink),
@@ -238,18 +234,6 @@ public record JsonDocument(Content content, Shortening shortening)
             return state.content().isCompact() && state.shortening().isEmpty()
                     ? Integer.MAX_VALUE
                     : 0;
-        }
-
-        @Override
-        public int effectLevel(JsonEffect effect) {
-            return effect.isExtended() ? Content.EXTENDED : super.effectLevel(effect);
-        }
-
-        @Override
-        public int stateLevel(JsonDocument state) {
-            return !state.shortening().isEmpty() || state.content().hasExactEdits()
-                    ? Content.EXTENDED
-                    : super.stateLevel(state);
         }
 
         @Override

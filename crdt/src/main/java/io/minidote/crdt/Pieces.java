@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.base.Weighed;
@@ -93,7 +94,7 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
 
         /// The highest format level that an offered operation may need.
         default int level() {
-            return 0;
+            return Capability.PLAIN_LEVEL;
         }
 
         /// Whether it takes the verbs that backups lack.
@@ -108,7 +109,7 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
     /// @param level its format level
     /// @param expired content that expires by this time is left out
     public record Target(int level, long expired) {
-        public static final Target ANY = new Target(0, -1);
+        public static final Target ANY = new Target(Capability.PLAIN_LEVEL, -1);
     }
 
     public interface Reader<O> {

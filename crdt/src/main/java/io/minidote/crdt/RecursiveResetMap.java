@@ -62,7 +62,6 @@ public record RecursiveResetMap(Fields fields)
         record Update(Field.Change<?, ?, ?> change) implements Operation {}
 
         /// Assigns several strings as one change, which costs far less than an [Update] of each.
-        /// Needs format level 2.
         ///
         /// @param strings one or more names with their values; of equal names the last one counts
         record Assign(List<Map.Entry<Bytes, Bytes>> strings) implements Operation {
@@ -83,9 +82,7 @@ public record RecursiveResetMap(Fields fields)
         record Reset() implements Operation {}
 
         /// A reset that leaves no times to live to concurrent updates, and so need not name them.
-        record ResetWithLives() implements Operation {
-            public static final int LEVEL = Capability.RESETS_WITH_LIVES.level();
-        }
+        record ResetWithLives() implements Operation {}
 
         /// Removes the strings in fields, and wins over concurrent updates of them: see
         /// [Deletions].
@@ -373,7 +370,7 @@ public record RecursiveResetMap(Fields fields)
         }
         var removal = operation instanceof Operation.Leave leave ? leave.removal() : operation;
         if (!(removal instanceof Operation.Reset)
-                || !Capability.SHORT_REMOVALS.isIn(level)
+                || Capability.isPlain(level)
                 || size() <= MOST_NAMED) {
             return prepare(operation, self);
         }
@@ -387,8 +384,8 @@ public record RecursiveResetMap(Fields fields)
     }
 
     @Override
-    public boolean scansToReset(int level) {
-        return !Capability.SHORT_REMOVALS.isIn(level) || fields.objects().resets().needsNames();
+    public boolean scansToReset() {
+        return fields.objects().resets().needsNames();
     }
 
     @Override

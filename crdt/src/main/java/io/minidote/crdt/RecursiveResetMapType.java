@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
@@ -28,7 +27,6 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     RecursiveResetMapType() {
         super(
                 "map_rr",
-                0,
                 RecursiveResetMap.EMPTY,
                 new Pieces<>(FieldAssignments::pieces, FieldAssignments::operations),
                 Fields.extent(RecursiveResetMap::fields),
@@ -80,10 +78,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
-            case Effect.Assign(BulkList<?> _) -> Capability.BULK_VALUES.level();
-            case Effect.Assign _ -> Capability.FIELD_ASSIGNMENTS.level();
-            case Effect.Clear _ -> Capability.SHORT_REMOVALS.level();
-            case Effect.ClearWithLives _ -> Capability.RESETS_WITH_LIVES.level();
+            case Effect.Assign _, Effect.Clear _, Effect.ClearWithLives _ -> 0;
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
         };

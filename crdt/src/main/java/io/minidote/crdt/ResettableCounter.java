@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -154,7 +153,6 @@ public record ResettableCounter(OriginTotals totals)
         Type() {
             super(
                     "counter_pn",
-                    0,
                     EMPTY,
                     Pieces.sum(ResettableCounter::value, Operation.Increment::new, false),
                     Extent.scalar(),
@@ -179,11 +177,6 @@ public record ResettableCounter(OriginTotals totals)
         @Override
         public boolean removes(Effect effect) {
             return effect instanceof Effect.Reset;
-        }
-
-        @Override
-        public int stateLevel(ResettableCounter state) {
-            return state.totals.hasFolded() ? Capability.FOLDS.level() : 0;
         }
 
         @Override

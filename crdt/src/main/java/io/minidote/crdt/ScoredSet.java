@@ -208,7 +208,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
             }
         }
 
-        /// A [Reset] that leaves some members as they are. Needs format level 2.
+        /// A [Reset] that leaves some members as they are.
         ///
         /// @param members in their order
         record Retain(List<Bytes> members, List<Seen> increased) implements Effect {
@@ -322,7 +322,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
-        return prepare(operation, self, 0);
+        return prepare(operation, self, Capability.PLAIN_LEVEL);
     }
 
     @Override
@@ -330,7 +330,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return switch (operation) {
             case Operation.Add(BulkMap<Score> scores) ->
                     // A bulk effect names no increases that its issuer has seen.
-                    Capability.BULK_VALUES.isIn(level) && !(exists() && scansToReset(level))
+                    !Capability.isPlain(level) && !(exists() && scansToReset())
                             ? Prepared.as(ScoreEditor.Bulk.effect(scores.bulk()))
                             : prepare(new Operation.Add(new TreeMap<>(scores)), self, level);
             case Operation.Add(var scores) -> {
@@ -383,7 +383,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     private Prepared<Effect> retain(NavigableSet<Bytes> kept, int level) {
-        if (!Capability.SHORT_REMOVALS.isIn(level) || kept.size() >= size()) {
+        if (Capability.isPlain(level) || kept.size() >= size()) {
             var gone = new ArrayList<Bytes>();
             ranking().forEach(each -> gone.add(each.member()));
             gone.removeIf(kept::contains);
@@ -393,7 +393,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
-    public boolean scansToReset(int level) {
+    public boolean scansToReset() {
         return members.resets().needsNames();
     }
 

@@ -5,7 +5,6 @@ import static io.minidote.crdt.Syntax.parsed;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -62,7 +61,6 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     ScoredSetType() {
         super(
                 "sorted_set",
-                0,
                 ScoredSet.EMPTY,
                 new Pieces<>(ScoredSetType::pieces, ScoredSetType::operations),
                 Extent.packed(ScoredSet::size, 2 * Extent.ELEMENT),
@@ -197,33 +195,6 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
         return effect instanceof Effect.Remove
                 || effect instanceof Effect.Reset
                 || effect instanceof Effect.Retain;
-    }
-
-    @Override
-    public int effectLevel(Effect effect) {
-        return switch (effect) {
-            case Effect.Add(BulkList<Added> _) -> Capability.BULK_VALUES.level();
-            case Effect.Retain _ -> Capability.SHORT_REMOVALS.level();
-            case Effect.AddIf _ -> Capability.EXTENDED_DATA.level();
-            default -> 0;
-        };
-    }
-
-    @Override
-    public int stateLevel(ScoredSet state) {
-        var level = new int[1];
-        state.members().forEach((_, score) -> level[0] = Math.max(level[0], level(score)));
-        return level[0];
-    }
-
-    private static int level(MemberScore score) {
-        var adjusted = score.adjusted();
-        if (adjusted.totals().hasFolded()) {
-            return Capability.FOLDS.level();
-        }
-        return adjusted.assigned().anyMatch(entry -> entry.value().value() instanceof Conditional)
-                ? Capability.EXTENDED_DATA.level()
-                : 0;
     }
 
     @Override

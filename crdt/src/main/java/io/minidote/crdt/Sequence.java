@@ -125,10 +125,11 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         /// cost grows with the removals that are not yet stable.
         record Reset() implements Effect {}
 
-        /// A [Delete] of all elements that its issuer saw. Replaces [Reset] from format level 2 on.
+        /// A [Delete] of all elements that its issuer saw. Only the fields of maps still use
+        /// [Reset].
         record Clear() implements Effect {}
 
-        /// A [Delete] of the elements that its issuer saw in some ranges. Needs format level 2.
+        /// A [Delete] of the elements that its issuer saw in some ranges.
         ///
         /// @param ranges one or more
         record DeleteRanges(List<Range> ranges) implements Effect {
@@ -247,12 +248,12 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
-        return prepare(operation, self, 0);
+        return prepare(operation, self, Capability.PLAIN_LEVEL);
     }
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
-        var hasRanges = Capability.SHORT_REMOVALS.isIn(level);
+        var hasRanges = !Capability.isPlain(level);
         return switch (operation) {
             case Operation.Insert(var index, var elements) -> {
                 var at = index < 0 ? size() + 1 + index : index;

@@ -9,7 +9,6 @@ import static io.minidote.crdt.sequence.RunCodec.readHook;
 import static io.minidote.crdt.sequence.RunCodec.writeHook;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Sequence.Effect;
@@ -49,7 +48,6 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     SequenceType() {
         super(
                 "sequence",
-                0,
                 Sequence.EMPTY,
                 Pieces.divisible(
                         Pieces.one(
@@ -168,13 +166,6 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
                 || effect instanceof Effect.Reset
                 || effect instanceof Effect.DeleteRanges
                 || effect instanceof Effect.Clear;
-    }
-
-    @Override
-    public int effectLevel(Effect effect) {
-        return effect instanceof Effect.DeleteRanges || effect instanceof Effect.Clear
-                ? Capability.SHORT_REMOVALS.level()
-                : 0;
     }
 
     @Override

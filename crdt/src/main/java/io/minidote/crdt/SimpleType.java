@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// A type of the first release whose effects are its operations. One list of them gives the syntax
-/// and the codec.
+/// A type whose effects are its operations. One list of them gives the syntax and the codec.
 abstract class SimpleType<S extends Crdt<S, O, O>, O> extends DeclaredType<S, O, O> {
 
     /// An operation with the bytes that follow its number.
@@ -29,7 +28,7 @@ abstract class SimpleType<S extends Crdt<S, O, O>, O> extends DeclaredType<S, O,
             Extent<S> extent,
             String meaning,
             List<Kind<O>> kinds) {
-        super(name, 0, empty, pieces, extent, meaning);
+        super(name, empty, pieces, extent, meaning);
         this.kinds = kinds;
     }
 

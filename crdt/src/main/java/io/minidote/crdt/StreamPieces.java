@@ -92,7 +92,7 @@ final class StreamPieces {
                     var times =
                             new StreamOperation.RestoreConsumer(
                                     name, consumer, group.seen(consumer), active);
-                    if (!Capability.CONSUMER_TIMES.isIn(sink.level()) || !sink.offer(times)) {
+                    if (Capability.isPlain(sink.level()) || !sink.offer(times)) {
                         sink.add(Verb.CLAIM, List.of(name, consumer, Bytes.of(active)));
                     }
                 });

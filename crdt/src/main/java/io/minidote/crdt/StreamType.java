@@ -4,7 +4,6 @@ import static io.minidote.crdt.Syntax.malformed;
 import static io.minidote.crdt.Syntax.parsed;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -48,7 +47,6 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     StreamType() {
         super(
                 "stream",
-                1,
                 EntryStream.EMPTY,
                 new Pieces<>(StreamPieces::write, StreamPieces::read),
                 Extent.shared(EntryStream::size),
@@ -183,15 +181,6 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
             }
         }
         return false;
-    }
-
-    // --- compatibility with the previous release
-
-    @Override
-    public int effectLevel(StreamEffect effect) {
-        return effect instanceof StreamEffect.RestoreConsumer
-                ? Capability.CONSUMER_TIMES.level()
-                : super.effectLevel(effect);
     }
 
     @Override

@@ -4,7 +4,6 @@ import static io.minidote.crdt.Syntax.malformed;
 import static io.minidote.crdt.Syntax.parsed;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.StringValue.Effect;
@@ -12,7 +11,6 @@ import io.minidote.crdt.StringValue.Operation;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
-import io.minidote.crdt.dots.MixedSum;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
@@ -33,7 +31,6 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     StringValueType() {
         super(
                 "string",
-                0,
                 StringValue.EMPTY,
                 new Pieces<>(
                         (string, sink) -> sink.add(Pieces.Verb.ASSIGN, List.of(string.value())),
@@ -182,36 +179,6 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     @Override
     public boolean removes(Effect effect) {
         return effect instanceof Effect.Reset;
-    }
-
-    @Override
-    public int effectLevel(Effect effect) {
-        var isEarlier =
-                switch (effect) {
-                    case Effect.Assign(_, var seen) -> areWhole(seen);
-                    case Effect.Reset(var seen) -> areWhole(seen);
-                    case Effect.Edited(var edit, _, var seen) ->
-                            edit.isEarlier() && OriginTotals.areWhole(seen);
-                    case Effect.Increment _ -> true;
-                    case Effect.IncrementDecimal _ -> false;
-                };
-        return isEarlier ? 0 : Capability.EXTENDED_DATA.level();
-    }
-
-    private static boolean areWhole(List<OriginTotals.Seen> seen) {
-        return seen.stream().noneMatch(of -> of.total() instanceof MixedSum);
-    }
-
-    @Override
-    public int stateLevel(StringValue state) {
-        if (state.adjusted().totals().hasFolded()) {
-            return Capability.FOLDS.level();
-        }
-        return state.adjusted().areWhole()
-                        && state.edits().areWhole()
-                        && state.edits().furthest() <= Edit.EARLIER_LONGEST
-                ? 0
-                : Capability.EXTENDED_DATA.level();
     }
 
     /// Strings of any length are kept as bytes, because these cost little to copy. A long string

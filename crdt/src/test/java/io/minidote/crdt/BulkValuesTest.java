@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 /// a merge.
 class BulkValuesTest {
 
-    private static final int BULK = Capability.BULK_VALUES.level();
+    private static final int BULK = Capability.OLDEST_LEVEL;
     private static final int SEEDS = Boolean.getBoolean("minidote.long") ? 600 : 25;
     private static final int DOTS = 10_000;
     private static final List<ReplicaId> IDS =
@@ -293,11 +293,10 @@ class BulkValuesTest {
             for (var placed : draft.effects()) {
                 var bytes = bytes(out -> type.writeEffect(placed.effect(), out));
                 var effect = type.readEffect(new CausalReader(bytes));
-                assertThat(type.effectLevel(effect))
-                        .isEqualTo(type.effectLevel(placed.effect()))
-                        .isLessThanOrEqualTo(level);
+                assertThat(isBulk(effect)).isEqualTo(isBulk(placed.effect()));
+                assertThat(isBulk(effect) && Capability.isPlain(level)).isFalse();
                 assertThat(bytes(out -> type.writeEffect(effect, out))).isEqualTo(bytes);
-                bulkEffects += type.effectLevel(effect) == BULK ? 1 : 0;
+                bulkEffects += isBulk(effect) ? 1 : 0;
                 effects.add(effect);
                 all.add(stamps.apply(placed.offset()));
             }
@@ -315,7 +314,7 @@ class BulkValuesTest {
 
         private void assertSameReissues(Change<S, O, E> bulk, Change<S, O, E> ordinary, S state) {
             for (var i = 0; i < bulk.effects().size(); i++) {
-                if (type.effectLevel(bulk.effects().get(i)) == BULK) {
+                if (isBulk(bulk.effects().get(i))) {
                     assertThat(reissued(bulk.effects().get(i), state))
                             .isEqualTo(reissued(ordinary.effects().get(i), state));
                 }
@@ -356,7 +355,7 @@ class BulkValuesTest {
                     var stamps = stamps(at, key);
                     var own = operations.get(2 * replica + key);
                     var bulk = change(inBulk.get(key), own, stamps, BULK);
-                    var ordinary = change(listed.get(key), own, stamps, BULK - 1);
+                    var ordinary = change(listed.get(key), own, stamps, Capability.PLAIN_LEVEL);
                     assertSame(bulk.result(), ordinary.result(), clock);
                     assertSameReissues(bulk, ordinary, ofBulk);
                     var lost = new ArrayList<Beaten>();
@@ -530,7 +529,7 @@ class BulkValuesTest {
         var effect =
                 ((Prepared.Effect<E>) type.empty().prepare(operation, IDS.getFirst(), BULK))
                         .effect();
-        assertThat(type.effectLevel(effect)).isEqualTo(BULK);
+        assertThat(isBulk(effect)).isTrue();
         var whole = bytes(out -> type.writeEffect(effect, out));
         var dot = new Dot(IDS.getFirst(), 1);
         var accepted = 0;
@@ -553,5 +552,11 @@ class BulkValuesTest {
             accepted++;
         }
         return accepted;
+    }
+
+    private static boolean isBulk(Object effect) {
+        return effect instanceof AddWinsSet.Operation.Add(BulkList<Bytes> _)
+                || effect instanceof ScoredSet.Effect.Add(BulkList<?> _)
+                || effect instanceof RecursiveResetMap.Effect.Assign(BulkList<?> _);
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -225,7 +226,6 @@ class CollectionCostTest {
 
     private static ScoredSet.Effect sent(ScoredSet at, ScoredSet.Operation operation, int level) {
         var effect = ((Prepared.Effect<ScoredSet.Effect>) at.prepare(operation, A, level)).effect();
-        assertThat(ScoredSet.TYPE.effectLevel(effect)).isLessThanOrEqualTo(level);
         var out = new CausalWriter();
         ScoredSet.TYPE.writeEffect(effect, out);
         return ScoredSet.TYPE.readEffect(new CausalReader(out.toBytes()));
@@ -260,11 +260,14 @@ class CollectionCostTest {
         IntFunction<ScoredSet> atLevel =
                 level -> later.apply(sent(seen, trim, level), stamp("b", 1, size));
 
-        assertThat(atLevel.apply(2)).isEqualTo(atLevel.apply(1));
-        assertThat(atLevel.apply(2).value()).hasSize(7).isEqualTo(atLevel.apply(1).value());
+        assertThat(atLevel.apply(Capability.NEWEST_LEVEL))
+                .isEqualTo(atLevel.apply(Capability.PLAIN_LEVEL));
+        assertThat(atLevel.apply(Capability.NEWEST_LEVEL).value())
+                .hasSize(7)
+                .isEqualTo(atLevel.apply(Capability.PLAIN_LEVEL).value());
         assertThat(
                         allocated(() -> {
-                            var _ = atLevel.apply(2);
+                            var _ = atLevel.apply(Capability.NEWEST_LEVEL);
                         }))
                 .isLessThan(50L * size);
     }

@@ -46,11 +46,6 @@ abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Mean
         return List.of();
     }
 
-    /// Whether these effects lead to a state that the first release can't read.
-    boolean hasLaterStates() {
-        return !laterEffects().isEmpty();
-    }
-
     private List<E> allEffects() {
         return Stream.concat(effects().stream(), laterEffects().stream()).toList();
     }
@@ -117,15 +112,6 @@ abstract class CrdtContract<S extends Crdt<S, O, E>, O, E> implements Trial.Mean
             Files.writeString(file, written);
         }
         assertThat(written.toString()).isEqualTo(Files.readString(file));
-    }
-
-    /// While there are members of the first release, nothing is written that they can't read.
-    @Test
-    void formatsOfTheFirstReleaseAreRecognized() {
-        assertThat(effects()).allMatch(effect -> type().effectLevel(effect) == 0);
-        assertThat(laterEffects()).noneMatch(effect -> type().effectLevel(effect) == 0);
-        assertThat(type().stateLevel(state(effects())) == 0).isTrue();
-        assertThat(type().stateLevel(state(allEffects())) == 0).isEqualTo(!hasLaterStates());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -82,8 +83,6 @@ class FieldAssignmentsTest {
                 before -> {
                     var after = before;
                     for (var placed : draft.effects()) {
-                        assertThat(RecursiveResetMap.TYPE.effectLevel(placed.effect()))
-                                .isLessThanOrEqualTo(level);
                         var effect =
                                 RecursiveResetMap.TYPE.readEffect(
                                         new CausalReader(encode(placed.effect())));
@@ -119,7 +118,9 @@ class FieldAssignmentsTest {
     @Test
     void concurrentTransactionsEndAlike() {
         for (var seed = 0; seed < 60; seed++) {
-            assertThat(history(seed, 2)).as("seed %d", seed).isEqualTo(history(seed, 1));
+            assertThat(history(seed, Capability.NEWEST_LEVEL))
+                    .as("seed %d", seed)
+                    .isEqualTo(history(seed, Capability.PLAIN_LEVEL));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.clock.CausalReader;
@@ -10,7 +11,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.JsonSites.Sent;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.image.Images;
@@ -73,8 +73,6 @@ class JsonOrderKeysTest {
             var at = place.index(random, list.size());
             site.update(new JsonOperation.Insert(JsonPlace.ROOT, at, List.of(JsonText.of(i))));
             list.add(at, i);
-            assertThat(JsonDocument.TYPE.effectLevel(site.unsent.getLast().effect()))
-                    .isLessThanOrEqualTo(level);
             sites.exchange();
             if (i % lag == 0) {
                 sites.settle();
@@ -89,18 +87,18 @@ class JsonOrderKeysTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ANY, 1, 1, 4",
-        "ANY, 2, 99999, 3",
-        "INNER, 2, 50, 4",
-        "HALF, 1, 1, 4",
-        "THIRD, 2, 50, 4"
+        "ANY, 1, 1, 7",
+        "ANY, 2, 99999, 0",
+        "INNER, 2, 50, 7",
+        "HALF, 1, 1, 7",
+        "THIRD, 2, 50, 7"
     })
     void twentyElementsStaySmall(Place place, int writers, int lag, int level) {
         assertThat(run(place, 5_000, 20, writers, lag, level).a.state.weight()).isLessThan(1_200);
     }
 
     @ParameterizedTest
-    @CsvSource({"HALF, 1, 1, 4, 50", "NEAR_HALF, 2, 100, 4, 50", "HALF, 1, 99999, 3, 120"})
+    @CsvSource({"HALF, 1, 1, 7, 50", "NEAR_HALF, 2, 100, 7, 50", "HALF, 1, 99999, 0, 120"})
     void insertsBetweenTheNewestElementsTakeFewBytesEach(
             Place place, int writers, int lag, int level, int bytes) {
         assertThat(run(place, 6_188, -1, writers, lag, level).a.state.weight())
@@ -109,7 +107,7 @@ class JsonOrderKeysTest {
 
     @Test
     void concurrentRunsStayInOnePieceInAnArrayWithALongHistory() {
-        var sites = run(Place.ANY, 3_000, 20, 2, 10, Content.EXTENDED);
+        var sites = run(Place.ANY, 3_000, 20, 2, 10, Capability.NEWEST_LEVEL);
         for (var at = 20; at >= 0; at--) {
             for (var i = 0; i < 3; i++) {
                 sites.a.run("insert [] %d 'a%d'".formatted(at + i, i));
@@ -247,7 +245,7 @@ class JsonOrderKeysTest {
         private void issue(int at, JsonOperation operation) {
             var copy = replicas.get(at);
             var self = new ReplicaId("r" + at, 1);
-            if (copy.state.prepare(operation, self, Content.EXTENDED)
+            if (copy.state.prepare(operation, self, Capability.NEWEST_LEVEL)
                     instanceof Prepared.Effect<JsonEffect>(var effect)) {
                 var dot = new Dot(self, copy.clock.get(self) + 1);
                 var out = new CausalWriter();

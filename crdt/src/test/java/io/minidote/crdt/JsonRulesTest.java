@@ -224,14 +224,12 @@ class JsonRulesTest {
 
     /// A node of that release applies the same effects, and must get the same result.
     @Test
-    void anIncrementOfLevelThreeStillRoundsAConcurrentGreatInteger() {
+    void aPlainIncrementRoundsAConcurrentGreatInteger() {
         var sites = sites("1");
-        sites.level = Capability.DOCUMENTS.level();
+        sites.level = Capability.PLAIN_LEVEL;
         sites.a.run("increment [] 1");
         sites.b.run("assign [] 9223372036854775808");
         sites.exchange();
-        assertThat(JsonDocument.TYPE.stateLevel(sites.a.state))
-                .isEqualTo(Capability.DOCUMENTS.level());
         assertThat(sites.a.text()).isEqualTo("9.223372036854776e18");
     }
 }

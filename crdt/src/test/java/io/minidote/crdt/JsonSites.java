@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -7,7 +8,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class JsonSites {
     final Site a = new Site("a");
     final Site b = new Site("b");
     private long time;
-    int level = Content.EXTENDED;
+    int level = Capability.NEWEST_LEVEL;
 
     /// An operation by name, with spaces between its arguments. An apostrophe stands for a quote.
     public static JsonOperation operation(String words) {

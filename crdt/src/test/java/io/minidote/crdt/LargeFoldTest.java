@@ -94,7 +94,7 @@ class LargeFoldTest {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> E effect(S state, O operation, ReplicaId at) {
-        return ((Prepared.Effect<E>) state.prepare(operation, at, Capability.FOLDS.level()))
+        return ((Prepared.Effect<E>) state.prepare(operation, at, Capability.NEWEST_LEVEL))
                 .effect();
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -86,8 +87,7 @@ class LargeMapResetTest {
     private Bytes encode(Operation reset, int level) {
         var out = new CausalWriter();
         var effect = ((Prepared.Effect<Effect>) map.prepare(reset, A, level)).effect();
-        assertThat(RecursiveResetMap.TYPE.effectLevel(effect))
-                .isBetween(level >= 2 ? level : 0, level);
+        assertThat(effect instanceof Effect.Remove).isEqualTo(Capability.isPlain(level));
         RecursiveResetMap.TYPE.writeEffect(effect, out);
         return out.toBytes();
     }
@@ -99,7 +99,8 @@ class LargeMapResetTest {
     @Test
     void assignedStringsAreNotNamed() {
         fill();
-        assertThat(encode(new Operation.Reset(), 2).toArray()).containsExactly(3, 0);
+        assertThat(encode(new Operation.Reset(), Capability.NEWEST_LEVEL).toArray())
+                .containsExactly(3, 0);
         map.fields()
                 .objects()
                 .resets()
@@ -117,8 +118,8 @@ class LargeMapResetTest {
                             ? new Operation.Reset()
                             : new Operation.Leave(new Operation.Reset(), HybridTime.ZERO);
             var stamp = next(A);
-            var named = encode(reset, 1);
-            var unnamed = encode(reset, 2);
+            var named = encode(reset, Capability.PLAIN_LEVEL);
+            var unnamed = encode(reset, Capability.NEWEST_LEVEL);
             disturb(random);
             assertThat(apply(unnamed, stamp)).as("round %d", round).isEqualTo(apply(named, stamp));
             clock = clock.with(stamp.dot());
@@ -133,8 +134,8 @@ class LargeMapResetTest {
             fill();
             disturb(random);
             var stamp = next(A);
-            var named = encode(new Operation.Reset(), 1);
-            var unnamed = encode(new Operation.ResetWithLives(), 5);
+            var named = encode(new Operation.Reset(), Capability.PLAIN_LEVEL);
+            var unnamed = encode(new Operation.ResetWithLives(), Capability.NEWEST_LEVEL);
             disturb(random);
             assertThat(apply(unnamed, stamp)).as("round %d", round).isEqualTo(apply(named, stamp));
             clock = clock.with(stamp.dot());
@@ -151,7 +152,7 @@ class LargeMapResetTest {
             }
             disturb(random);
             var stamp = next(A);
-            var reset = encode(new Operation.Reset(), 2);
+            var reset = encode(new Operation.Reset(), Capability.NEWEST_LEVEL);
             disturb(random);
             map = apply(reset, stamp);
             clock = clock.with(stamp.dot());
@@ -177,8 +178,8 @@ class LargeMapResetTest {
         }
         disturb(random);
         var stamp = next(A);
-        var named = encode(new Operation.Reset(), 1);
-        var unnamed = encode(new Operation.Reset(), 2);
+        var named = encode(new Operation.Reset(), Capability.PLAIN_LEVEL);
+        var unnamed = encode(new Operation.Reset(), Capability.NEWEST_LEVEL);
         assertThat(saved().prepare(new Operation.Reset(), A, 2))
                 .isEqualTo(map.prepare(new Operation.Reset(), A, 2));
         disturb(random);

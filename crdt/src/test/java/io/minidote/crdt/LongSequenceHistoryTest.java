@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -181,7 +182,7 @@ class LongSequenceHistoryTest {
 
         /// @param gap number of updates of other keys before this one
         private void does(Replica replica, int gap, String name, Object... words) {
-            var level = random.nextInt(4) == 0 ? 0 : 2;
+            var level = random.nextInt(4) == 0 ? Capability.PLAIN_LEVEL : Capability.NEWEST_LEVEL;
             if (!(replica.state.prepare(parse(Sequence.TYPE, name, words), replica.id, level)
                     instanceof Prepared.Effect<Effect>(var effect))) {
                 return;
@@ -192,7 +193,7 @@ class LongSequenceHistoryTest {
                             : parse(type, name, words);
             var twin = ((Prepared.Effect<E>) replica.twin.prepare(operation, replica.id)).effect();
             var bytes = bytes(out -> Sequence.TYPE.writeEffect(effect, out));
-            if (Sequence.TYPE.effectLevel(effect) == 0) {
+            if (!(effect instanceof Effect.DeleteRanges || effect instanceof Effect.Clear)) {
                 assertThat(bytes).isEqualTo(bytes(out -> type.writeEffect(twin, out)));
             }
             var seen = replica.clock.with(replica.id, replica.clock.get(replica.id) + gap);

@@ -30,7 +30,7 @@ class RankEntriesTest {
     private VectorClock clock = VectorClock.EMPTY;
 
     private void update(Operation operation) {
-        if (set.prepare(operation, A, Capability.SHORT_REMOVALS.level())
+        if (set.prepare(operation, A, Capability.NEWEST_LEVEL)
                 instanceof Prepared.Effect<ScoredSet.Effect> prepared) {
             var dot = new Dot(A, clock.get(A) + 1);
             set = set.apply(prepared.effect(), new Stamp(dot, dot, clock, HybridTime.ZERO));

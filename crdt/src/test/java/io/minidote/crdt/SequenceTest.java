@@ -130,11 +130,6 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
                 new Effect.Clear());
     }
 
-    @Override
-    boolean hasLaterStates() {
-        return false;
-    }
-
     private static Effect insert(Hook hook, String text) {
         return new Effect.Insert(hook, Elements.characters(Bytes.of(text)).orElseThrow());
     }

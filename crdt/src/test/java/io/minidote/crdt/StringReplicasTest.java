@@ -217,19 +217,6 @@ class StringReplicasTest {
                 .isEqualTo(Edit.LONGEST);
     }
 
-    /// The previous release can't read such an edit.
-    @Test
-    void editsOfLongStringsNeedTheNewFormat() {
-        var far = new Edit.SetRange(Edit.EARLIER_LONGEST - 1, Bytes.of("z"));
-        var further = new Edit.SetRange(Edit.EARLIER_LONGEST, Bytes.of("z"));
-        assertThat(StringValue.TYPE.stateLevel(at(far).state) == 0).isTrue();
-        assertThat(StringValue.TYPE.stateLevel(at(further).state) == 0).isFalse();
-        assertThat(StringValue.TYPE.effectLevel(new Effect.Edited(far, 1, List.of())) == 0)
-                .isTrue();
-        assertThat(StringValue.TYPE.effectLevel(new Effect.Edited(further, 1, List.of())) == 0)
-                .isFalse();
-    }
-
     @Test
     void theLengthIsKnownWithoutTheBytes() {
         var edits = at(append("ab"), new Edit.SetRange(5, Bytes.of("z")), append("cd"));

@@ -37,7 +37,7 @@ class UpdateRepliesTest {
         server = new NodeWithRedis();
         door = HttpDoor.open(HttpDoorOptions.at(0), server);
         client = HttpClient.newHttpClient();
-        while (!server.inner().view().isUpgraded() && !Thread.interrupted()) {
+        while (server.inner().view().membership().members().isEmpty() && !Thread.interrupted()) {
             Thread.yield();
         }
         assertThat(server.call("ACL SETUSER shop on nopass ~shop:* %W~inbox +@all"))

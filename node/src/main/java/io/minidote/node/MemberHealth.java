@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage.Health;
 import io.minidote.clock.ReplicaId;
 import java.time.Duration;
@@ -80,14 +79,12 @@ final class MemberHealth {
                 .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// The names of the other members whose release reads the question.
+    /// The names of the other members .
     private List<String> members() {
         return node.loop.status().stream()
                 .flatMap(status ->
                         status.membership().countedBy(status.self()).stream()
-                                .filter(member -> !member.equals(status.self()))
-                                .filter(it ->
-                                        Capability.FAILOVER.isIn(status.upgrade().acceptedBy(it))))
+                                .filter(member -> !member.equals(status.self())))
                 .map(ReplicaId::name)
                 .toList();
     }

@@ -224,10 +224,10 @@ final class NodeRuntime implements AutoCloseable {
         return isClosing;
     }
 
-    /// Sends a message that the earlier release can't read, if no member runs that.
+    /// Sends a message, unless this node has no data yet.
     void send(String peer, PeerMessage message) {
         var view = view();
-        if (link.isPresent() && view.isUpgraded()) {
+        if (link.isPresent() && !view.membership().members().isEmpty()) {
             var envelope = new Envelope(storage.replica(), view.membership().cluster(), message);
             link.get().send(peer, PeerCodec.write(envelope), Priority.of(message));
         }

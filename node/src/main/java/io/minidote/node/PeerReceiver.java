@@ -159,13 +159,11 @@ final class PeerReceiver implements Link.Receiver {
         return null;
     }
 
-    /// A member that is heard can ask for a lost base. Another replica of its name may run an
-    /// earlier release.
+    /// A member that is heard can ask for a lost base.
     private void beginRepeats(ReplicaId sender) {
         var writer = node.loop.repeats().orElse(null);
         if (writer != null
                 && !writer.hasBegun(sender.name())
-                && Capability.REPEATS.isIn(node.view().level())
                 && node.view().membership().remains(sender)) {
             writer.begin(sender.name());
         }

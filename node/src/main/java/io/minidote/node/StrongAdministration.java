@@ -1,7 +1,6 @@
 package io.minidote.node;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.DurationText;
 import io.minidote.node.Administration.Answer;
 import io.minidote.node.report.ReportJson;
@@ -75,8 +74,6 @@ final class StrongAdministration {
         }
         var timeout = options.containsKey(TIMEOUT) ? duration(options.get(TIMEOUT)) : PATIENCE;
         var deadline = node.age().plus(timeout);
-        // A new cluster needs a moment to agree on its format level.
-        await(deadline, status -> !status.upgrade().isReaching(Capability.STRONG_KEYS.level()));
         change(id -> new Input.ChangeRule(id, rule, true));
         var status =
                 await(

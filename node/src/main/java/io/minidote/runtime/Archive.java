@@ -372,16 +372,12 @@ public final class Archive {
     }
 
     /// Writes objects of a merged state in the background, and then runs `done`.
-    void draft(
-            Incarnation incarnation,
-            List<Objects.Entry<?, ?, ?>> objects,
-            int level,
-            Runnable done) {
+    void draft(Incarnation incarnation, List<Objects.Entry<?, ?, ?>> objects, Runnable done) {
         var open = openDraft(incarnation);
         later(
                 incarnation,
                 () -> {
-                    open.add(objects, level);
+                    open.add(objects);
                     done.run();
                 });
     }

@@ -1,6 +1,5 @@
 package io.minidote.runtime;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Input;
 import io.minidote.turn.Mail;
@@ -53,9 +52,6 @@ final class Pacing {
     /// The wait for a shared turn that the distance of the peers allows.
     private long shareNanos;
 
-    /// Whether the peers leave that wait to the sender. Those of earlier releases would add theirs.
-    private boolean maySenderWait;
-
     /// Whether such a wait would have covered several turns of clients in the latest period.
     private boolean hasSteadyClients;
 
@@ -79,9 +75,7 @@ final class Pacing {
     }
 
     /// @param roundTrip that of the nearest peer
-    /// @param level the format level in use
-    void notePeers(Duration roundTrip, int level) {
-        maySenderWait = Capability.ROUTES.isIn(level);
+    void notePeers(Duration roundTrip) {
         var nanos = roundTrip.toNanos();
         shareNanos = nanos < DISTANT_NANOS ? 0 : Math.min(nanos / 8, LONGEST_SHARE_NANOS);
     }
@@ -108,7 +102,7 @@ final class Pacing {
 
     /// Whether own transactions are collected for distant peers.
     boolean collectsUpdates() {
-        return hasSteadyClients && maySenderWait;
+        return hasSteadyClients;
     }
 
     /// The pause between two pushes of own transactions to the peers, for a turn with this mail.

@@ -1,6 +1,5 @@
 package io.minidote.runtime;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Capacity;
@@ -41,15 +40,13 @@ public final class PeerCapacities {
         this.link = link;
     }
 
-    /// Reports the capacity of this node to the peers, if a report is due and all peers can read
-    /// it.
+    /// Reports the capacity of this node to the peers, if a report is due and this node has data.
     void tell(Instant now, ReplicaId self, View view, Supplier<Capacity> own) {
-        if (link.isEmpty() || !view.isUpgraded() || now.isBefore(next)) {
+        if (link.isEmpty() || view.membership().members().isEmpty() || now.isBefore(next)) {
             return;
         }
         next = now.plus(TELL_EVERY);
         var capacity = own.get();
-        var mayAsk = Capability.ROUTES.isIn(view.level());
         var question =
                 new Envelope(self, view.membership().cluster(), new PeerMessage.AskForCapacity());
         var message = PeerCodec.write(new Envelope(self, view.membership().cluster(), capacity));
@@ -62,11 +59,11 @@ public final class PeerCapacities {
                 .status()
                 .peers()
                 .forEach((peer, counts) -> {
-                    if (counts.connected() && mayAsk && !peers.containsKey(peer)) {
+                    if (counts.connected() && !peers.containsKey(peer)) {
                         link.get().send(peer, PeerCodec.write(question), Priority.URGENT);
                     }
                     var repeats = isEdge == edges.contains(peer);
-                    if (counts.connected() && (!mayAsk || isDue(peer, capacity, now, repeats))) {
+                    if (counts.connected() && isDue(peer, capacity, now, repeats)) {
                         told.put(peer, new Told(capacity, now));
                         link.get().send(peer, message, Priority.URGENT);
                     }

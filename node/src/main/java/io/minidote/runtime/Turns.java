@@ -374,7 +374,7 @@ final class Turns {
         node.link.ifPresent(link -> {
             NodeLife.checkDonor(seen, link::isDown).ifPresent(node::tell);
             var links = link.status();
-            pacing.notePeers(shortestRoundTrip(links), node.gateway.view().level());
+            pacing.notePeers(shortestRoundTrip(links));
             statusReader.traffic().note(seen.upgrade().sites(), links.peers());
         });
         node.writer.noteMemory(seen.memory().used());
@@ -471,11 +471,10 @@ final class Turns {
             case Action.KeepLog log -> node.archive.keep(log);
             case Action.Save(var saved) ->
                     node.archive.save(node.incarnation(), saved, node.writer.appendedBytes());
-            case Action.Draft(var slice, var objects, var level) ->
+            case Action.Draft(var slice, var objects) ->
                     node.archive.draft(
                             node.incarnation(),
                             objects,
-                            level,
                             () -> memory.afterRelief(() -> node.tell(new Input.Drafted(slice))));
             case Action.ToGroup request -> node.strong.group().perform(request);
             case Action.OfFailover decision -> node.failover.perform(decision, node::tell);

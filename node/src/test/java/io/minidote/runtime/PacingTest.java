@@ -3,7 +3,6 @@ package io.minidote.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
@@ -49,7 +48,7 @@ class PacingTest {
     }
 
     private void noteDistance(long millis) {
-        pacing.notePeers(Duration.ofMillis(millis), Capability.ROUTES.level());
+        pacing.notePeers(Duration.ofMillis(millis));
     }
 
     private static Mail mail(PeerMessage message) {
@@ -157,14 +156,11 @@ class PacingTest {
     }
 
     @Test
-    void theSenderDoesNotWaitWithRareUpdatesOrANearOrEarlierPeer() {
+    void theSenderDoesNotWaitWithRareUpdatesOrANearPeer() {
         noteDistance(80);
         turns(10 * MILLI, 0, 1, UPDATES);
         assertNothingWaits();
         noteDistance(19);
-        turns(MILLI, 0, 1, UPDATES);
-        assertNothingWaits();
-        pacing.notePeers(Duration.ofMillis(80), Capability.ROUTES.level() - 1);
         turns(MILLI, 0, 1, UPDATES);
         assertNothingWaits();
     }

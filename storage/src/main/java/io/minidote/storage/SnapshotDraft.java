@@ -40,9 +40,9 @@ public final class SnapshotDraft {
     }
 
     /// Writes objects, which replace earlier ones. Drops the draft if the disk is full.
-    public void add(List<Objects.Entry<?, ?, ?>> objects, int level) throws IOException {
+    public void add(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
         if (!objects.isEmpty()) {
-            write(open -> open.writeAll(sink -> DraftCodec.objects(objects, level, sink)));
+            write(open -> open.writeAll(sink -> DraftCodec.objects(objects, sink)));
         }
     }
 

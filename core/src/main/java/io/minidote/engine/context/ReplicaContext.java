@@ -57,7 +57,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -137,7 +136,7 @@ public final class ReplicaContext {
     public ReplicaContext(ReplicaId self, Settings settings, SavedState saved) {
         this.self = self;
         this.settings = settings;
-        life = new Life(self, settings.release(), lifeFacts);
+        life = new Life(self, lifeFacts);
         broadcast =
                 new CausalBroadcast<>(
                         saved.heads(), this::read, originRuns, settings.limits().waitingBytes());
@@ -225,7 +224,7 @@ public final class ReplicaContext {
                 Optional.of(
                         new SentBounds(
                                 published().clock(),
-                                this::accepts,
+                                peer -> membership().contains(peer),
                                 peer ->
                                         withholdsFrom(peer)
                                                 || unconfirmedExpiries.withholdsFrom(peer)));
@@ -394,9 +393,7 @@ public final class ReplicaContext {
                 view(),
                 broadcast.heads(),
                 time.hybrid().last(),
-                Capability.FAULT_REPORTS.isIn(state.level())
-                        ? outbox.chains.ends()
-                        : new TreeMap<>());
+                outbox.chains.ends());
     }
 
     /// The cluster in the published view, or the one that this replica is joining; 0 if none.
@@ -416,22 +413,12 @@ public final class ReplicaContext {
         return outbox.room() - broadcast.waitingBytes() - Outbox.FRAME_OVERHEAD;
     }
 
-    /// Whether a peer reads the messages of [Capability#MEMBER_REPORTS].
-    public boolean accepts(ReplicaId peer) {
-        return accepts(peer, Capability.MEMBER_REPORTS);
-    }
-
     /// Whether this replica and a peer both have a capability.
     public boolean accepts(ReplicaId peer, Capability capability) {
         var release = settings.release();
         return capability.isIn(release.level())
                 && (release == Release.ASSUMED
                         || capability.isIn(state.upgrade().acceptedBy(peer)));
-    }
-
-    /// Whether `member` is a peer, and both sides have [Capability#FAULT_REPORTS].
-    public boolean knowsFaults(ReplicaId member) {
-        return !member.name().equals(self.name()) && accepts(member, Capability.FAULT_REPORTS);
     }
 
     // --- time
@@ -510,9 +497,8 @@ public final class ReplicaContext {
         if (!identityCheck.isUncompared(peer)) {
             return false;
         }
-        return runs().isEmpty()
-                ? identityCheck.isRunUnannounced() && Capability.RETURNED_FLOORS.isIn(state.level())
-                : accepts(peer, Capability.EMPTY_RUNS) || !membership().contains(peer);
+        return !runs().isEmpty()
+                || identityCheck.isRunUnannounced() && !membership().members().isEmpty();
     }
 
     /// Whether no data is sent to a peer, because this replica may be a copy. A peer without an
@@ -658,11 +644,6 @@ public final class ReplicaContext {
         @Override
         public VectorClock reportedBy(ReplicaId peer) {
             return antiEntropy().reported(peer);
-        }
-
-        @Override
-        public boolean accepts(ReplicaId peer, Capability capability) {
-            return ReplicaContext.this.accepts(peer, capability);
         }
 
         @Override

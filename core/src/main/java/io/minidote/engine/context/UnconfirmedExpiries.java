@@ -78,8 +78,7 @@ public final class UnconfirmedExpiries {
     public Optional<Transaction> recordBefore(TransactionBuilder request) {
         if (context.time.machines().isAgreed()
                 || !changesExpired(request)
-                || context.state.isAlone()
-                || !context.state.isUpgraded()) {
+                || context.state.isAlone()) {
             return Optional.empty();
         }
         var latest = unstable();

@@ -46,7 +46,7 @@ final class Barriers {
 
     void received(ReplicaId from, PeerMessage message, long latest) {
         for (var each : open) {
-            each.round().received(from, message, latest, presence.now());
+            each.round().received(from, message, latest);
         }
     }
 
@@ -62,9 +62,9 @@ final class Barriers {
         var needed = members.stream().filter(member -> !skipped.contains(member)).toList();
         while (!open.isEmpty()) {
             var round = open.getFirst().round();
-            if (round.isComplete(members, now)) {
+            if (round.isComplete(members)) {
                 answerFirst(new Response.Covered(context.published()));
-            } else if (round.isComplete(needed, now)) {
+            } else if (round.isComplete(needed)) {
                 answerFirst(new Response.Acknowledged(needed.size()));
             } else if (presence.isOlder(round.began, 1)) {
                 round.silent(members).forEach(member -> presence.mute(member, round.began));

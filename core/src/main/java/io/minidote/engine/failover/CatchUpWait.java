@@ -40,12 +40,12 @@ final class CatchUpWait {
     }
 
     void received(ReplicaId from, PeerMessage message, long latest) {
-        round.received(from, message, latest, presence.now());
+        round.received(from, message, latest);
     }
 
     State step() {
         var members = presence.reachable();
-        if (round.isComplete(members, presence.now())) {
+        if (round.isComplete(members)) {
             if (round.began.isAfter(began) || !presence.isOlder(began, 1) || members.isEmpty()) {
                 return State.COMPLETE;
             }
@@ -56,7 +56,7 @@ final class CatchUpWait {
         var lacking = round.lacking(members);
         var before = missing;
         missing = lacking.total() - context.published().clock().meet(lacking).total();
-        // The answer of an earlier release queues behind its data, also behind repeated ones.
+        // On a slow line an answer may arrive behind data.
         if (missing != before
                 || missing > 0 && (context.stateFetcher.isAdvancing() || isReceiving(members))
                 || isReceiving(round.silent(members))) {

@@ -1,6 +1,5 @@
 package io.minidote.engine.failover;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -12,18 +11,14 @@ import java.util.TreeMap;
 
 /// Asks members for their clocks, and is complete when the published view covers the answers. The
 /// first answer of each member counts, so constant writes can't prolong a round.
-///
-/// An earlier release knows no such question. It gets a probe, and its next report after the echo
-/// is the answer. It reports each change soon, so without a new report the previous one holds.
 final class ClockRound {
-    /// A report that has not come within this number of its intervals is not due.
+    /// A question is repeated after this number of intervals between reports.
     private static final int REPORTS = 4;
 
     final long number;
     final Instant began;
     private final ReplicaContext context;
     private final Map<ReplicaId, Instant> asked = new TreeMap<>();
-    private final Map<ReplicaId, Instant> echoed = new TreeMap<>();
     private final Map<ReplicaId, VectorClock> answers = new TreeMap<>();
 
     /// @param number higher than that of all earlier rounds; negative, unlike those of other probes
@@ -37,18 +32,11 @@ final class ClockRound {
     void ask(List<ReplicaId> members, Instant now) {
         for (var member : silent(members)) {
             var before = asked.get(member);
-            if (echoed.containsKey(member) || before != null && !isLate(before, now)) {
+            if (before != null && !isLate(before, now)) {
                 continue;
             }
             asked.put(member, now);
-            var accepts = context.accepts(member, Capability.FAILOVER);
-            if (accepts) {
-                context.send(member.name(), new PeerMessage.AskForClock(number));
-            }
-            // Until the upgrade is complete, a member may return to its earlier release.
-            if (!accepts || before != null && !Capability.FAILOVER.isIn(context.state.level())) {
-                context.send(member.name(), new PeerMessage.Probe(number));
-            }
+            context.send(member.name(), new PeerMessage.AskForClock(number));
         }
     }
 
@@ -59,31 +47,15 @@ final class ClockRound {
     /// An answer to a later round counts for this one, too.
     ///
     /// @param latest the number of the latest round; higher ones are from before a restart
-    void received(ReplicaId from, PeerMessage message, long latest, Instant now) {
-        switch (message) {
-            case PeerMessage.ShownClock(var round, var clock)
-                    when round >= number && round <= latest ->
-                    answers.putIfAbsent(from, clock);
-            case PeerMessage.Echo(var round) when round >= number && round <= latest ->
-                    echoed.putIfAbsent(from, now);
-            case PeerMessage.Delivered _ when echoed.containsKey(from) -> takeReport(from);
-            default -> {}
+    void received(ReplicaId from, PeerMessage message, long latest) {
+        if (message instanceof PeerMessage.ShownClock(var round, var clock)
+                && round >= number
+                && round <= latest) {
+            answers.putIfAbsent(from, clock);
         }
     }
 
-    private void takeReport(ReplicaId member) {
-        var reported = context.antiEntropy().reported(member);
-        if (!reported.isEmpty() || !context.joinDecision.isComplete(member)) {
-            answers.putIfAbsent(member, reported);
-        }
-    }
-
-    boolean isComplete(List<ReplicaId> members, Instant now) {
-        echoed.forEach((member, at) -> {
-            if (isLate(at, now)) {
-                takeReport(member);
-            }
-        });
+    boolean isComplete(List<ReplicaId> members) {
         return silent(members).isEmpty() && lacking(members).isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.minidote.engine.failover;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
@@ -310,9 +309,7 @@ public final class FailoverHandler {
     private void tellReadiness() {
         toldUnready = presence.now();
         for (var member : presence.connected()) {
-            if (context.accepts(member, Capability.FAILOVER)) {
-                context.send(member.name(), new PeerMessage.Ready(isReady()));
-            }
+            context.send(member.name(), new PeerMessage.Ready(isReady()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.minidote.engine.failover;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -59,9 +58,6 @@ final class Relays {
         var isAnswered = true;
         while (!routes.isEmpty() && clocks.size() < members.size()) {
             var route = routes.remove();
-            if (!context.accepts(route.getLast(), Capability.RELAYED_DRAINS)) {
-                continue;
-            }
             var question = ask(route);
             if (question.answer == null) {
                 isAnswered &= presence.isOlder(question.first, PATIENCE);

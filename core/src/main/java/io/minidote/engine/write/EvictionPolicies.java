@@ -18,7 +18,7 @@ import java.util.TreeMap;
 ///
 /// A replica announces `noeviction` only after some member has announced a policy, so a cluster
 /// that never evicts writes nothing. A member without an announcement has no known policy: it may
-/// have just joined. Releases up to 0.7 announce none, but each of their evictions names it.
+/// have just joined. Each eviction names the policy, too.
 final class EvictionPolicies {
 
     private final ReplicaContext context;

@@ -387,7 +387,7 @@ public final class Evictor {
                                                     .strong()
                                                     .covers(key.bucket(), key.key())
                                             && (mayLeave
-                                                    || slot.isSlowToReset(context.state.level())
+                                                    || slot.isSlowToReset()
                                                     || remains.freesAtOnce(key, slot)));
             var removed = keys.isEmpty() ? 0 : remove(keys, true);
             eviction.setEvicted(eviction.evicted() + removed);
@@ -409,8 +409,7 @@ public final class Evictor {
                 writer.commitUnasked(
                         keys,
                         (builder, some) -> {
-                            // The first release would show the message to clients.
-                            if (isChosen && hasPeers && builder.isUpgraded()) {
+                            if (isChosen && hasPeers) {
                                 builder.announce(
                                         EvictedKeys.announce(
                                                 context.self.toString(), eviction.policy(), some));

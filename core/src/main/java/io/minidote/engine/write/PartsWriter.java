@@ -1,6 +1,5 @@
 package io.minidote.engine.write;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
@@ -49,7 +48,7 @@ public final class PartsWriter {
     }
 
     public boolean arePossible() {
-        return growth != Input.Room.FIXED && Capability.PARTS.isIn(context.state.level());
+        return growth != Input.Room.FIXED;
     }
 
     /// Whether a request that is too long for a frame may be made again for parts: its length is

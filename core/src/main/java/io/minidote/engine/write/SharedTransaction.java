@@ -3,7 +3,6 @@ package io.minidote.engine.write;
 import static java.util.Objects.requireNonNull;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -36,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// as a step is published as a whole anyway.
 ///
 /// The clock of a reply covers no later change of its keys, so such a change begins the next
-/// transaction. The updates of a batch have one reply, and may follow each other at one key. Below
-/// the format level of sections, only changes of different keys share a transaction.
+/// transaction. The updates of a batch have one reply, and may follow each other at one key.
 ///
 /// [#add] applies a request to the working state at once. The broadcast learns of the transaction
 /// only in [#end], so code that reads the delivered clock calls that first.
@@ -124,11 +122,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         open =
                 new Open(
                         new GrowingFrame(
-                                start,
-                                after,
-                                context.broadcast.head(context.self),
-                                Capability.SECTIONS.isIn(context.state.level()),
-                                out),
+                                start, after, context.broadcast.head(context.self), true, out),
                         now,
                         isUnopposed ? after.with(context.self, Long.MAX_VALUE) : VectorClock.EMPTY,
                         new ArrayList<>());
@@ -196,10 +190,6 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         return open != null && !open.frame().isEmpty();
     }
 
-    boolean hasSections() {
-        return open != null && open.frame().hasSections();
-    }
-
     int length() {
         return open == null ? 0 : open.frame().length();
     }
@@ -216,7 +206,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                 used.add(key.location().key());
             }
         }
-        if (isAnswered || !hasSections()) {
+        if (isAnswered) {
             used.close();
         }
         if (used.isFull() || length() >= ENOUGH_BYTES || !request.mayBeFollowed()) {

@@ -521,13 +521,8 @@ public final class Writer {
             return NEEDS_PARTS;
         }
         var removes = builder.removes();
-        // If this replica is forgotten, a removal may be listed, and with it its whole section.
-        var isApart = removes && !shared.hasSections() && !context.state.isAlone();
         var most = limit.mostBytes(removes || isOfMove);
-        var length =
-                isApart && shared.hasChanges()
-                        ? Integer.MAX_VALUE
-                        : shared.add(builder, once, most);
+        var length = shared.add(builder, once, most);
         if (length > most && shared.hasChanges()) {
             builder.separate();
             var _ = builder.end();
@@ -539,9 +534,6 @@ public final class Writer {
                     : limit.refusal(length);
         }
         endRightsDemand(effects);
-        if (isApart) {
-            shared.end();
-        }
         return null;
     }
 
@@ -634,8 +626,8 @@ public final class Writer {
     }
 
     /// Whether every member can read these effects. Transactions use new ones only where
-    /// `Writing#isUpgraded` says so; this is for what was not decided there, such as the updates of
-    /// an earlier replica of this node that are reissued.
+    /// `Writing#level` permits; this is for what was not decided there, such as the updates of an
+    /// earlier replica of this node that are reissued.
     public boolean mayWrite(List<Effect<?, ?, ?>> effects) {
         return context.state.level() == Upgrade.LEVEL
                 || effects.stream().allMatch(effect -> effect.level() <= context.state.level());

@@ -191,12 +191,6 @@ public record Adjusted<V extends Weighed>(
                 totals);
     }
 
-    /// Whether all increments that are still known are integers.
-    public boolean areWhole() {
-        return totals.areWhole()
-                && !assigned.anyMatch(entry -> !OriginTotals.areWhole(entry.value().bases()));
-    }
-
     public boolean exists() {
         return !assigned.isEmpty() || totals.live();
     }

@@ -533,20 +533,6 @@ public sealed interface OriginTotals extends Weighed {
         return base.upTo() >= entry.first && base.upTo() > entry.undone.upTo();
     }
 
-    /// Whether all totals are sums of integers only.
-    default boolean areWhole() {
-        for (var entry : entries()) {
-            if (entry.total instanceof MixedSum || entry.undone.total() instanceof MixedSum) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    static boolean areWhole(List<Base> bases) {
-        return bases.stream().noneMatch(base -> base.total() instanceof MixedSum);
-    }
-
     /// The index of `origin` in [#entries], or -1 minus its insertion point.
     default int index(ReplicaId origin) {
         var entries = entries();

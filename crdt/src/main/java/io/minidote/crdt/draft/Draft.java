@@ -1,5 +1,6 @@
 package io.minidote.crdt.draft;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
@@ -72,7 +73,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
     /// @param newest the newest state of the object here; differs only for interactive transactions
     /// @param stamps the stamp of each place in the transaction
     public Draft(S seen, S newest, ReplicaId self, IntFunction<Stamp> stamps) {
-        this(seen, newest, self, stamps, VectorClock.EMPTY, 1);
+        this(seen, newest, self, stamps, VectorClock.EMPTY, Capability.PLAIN_LEVEL);
     }
 
     public Draft(

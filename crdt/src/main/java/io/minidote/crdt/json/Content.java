@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// tree of nodes. Equal entries make equal contents and equal bytes in both forms.
 public final class Content implements Weighed {
 
-    /// The format level of a [Shortening] and of [exact edits][JsonEdit#isExact].
-    public static final int EXTENDED = Capability.EXTENDED_DOCUMENTS.level();
-
     /// The owner of the root, and the dot of a change that is only tried. No event has it.
     static final Dot TOP = new Dot(new ReplicaId("0", 0), OrderKey.MOST);
 
@@ -153,7 +150,7 @@ public final class Content implements Weighed {
                 return reach(derived.on(root()), limit);
             }
             var after =
-                    prepare(operation, TOP.replica(), EXTENDED, Shortening.NONE)
+                    prepare(operation, TOP.replica(), Capability.NEWEST_LEVEL, Shortening.NONE)
                             .map(effect -> apply(effect, new Application(TOP, 0, Seen.ALL)))
                             .filter(changed -> changed.length() > length());
             return after.map(Content::size).orElse(0L);
@@ -191,10 +188,6 @@ public final class Content implements Weighed {
 
     Content mapped(KeyMapping mapping, LongConsumer room) {
         return of(mapping.map(node(), room));
-    }
-
-    public boolean hasExactEdits() {
-        return tree.isContested() && tree.hasExactEdits();
     }
 
     public DotSet awaitsStability() {

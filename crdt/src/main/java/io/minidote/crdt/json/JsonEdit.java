@@ -33,8 +33,8 @@ public sealed interface JsonEdit {
 
     List<Arithmetic> ARITHMETICS = List.of(Arithmetic.ADD, Arithmetic.MULTIPLY, Arithmetic.RAISE);
 
-    /// Whether it keeps all digits of an integer above 2⁶³ − 1. The edits of format level 3 round
-    /// it to a double, and must do so at each replica.
+    /// Whether it keeps all digits of an integer above 2⁶³ − 1. Other edits round it to a double,
+    /// and must do so at each replica.
     default boolean isExact() {
         return false;
     }

@@ -61,14 +61,6 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
         return shortening == null && !FewElements.anyMatch(changes, change -> !removes(change));
     }
 
-    /// Whether it needs the format level [Content#EXTENDED].
-    public boolean isExtended() {
-        return shortening != null
-                || FewElements.anyMatch(
-                        changes,
-                        change -> change instanceof Edited edited && edited.edit().isExact());
-    }
-
     static boolean removes(Change change) {
         return change instanceof Remove || change instanceof Clear || change instanceof RemoveRange;
     }

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All entries at and below one path: values, edits, and the existence of an element.
@@ -126,13 +125,6 @@ final class JsonNode implements Siblings {
     @Nullable JsonNode child(PathStep child) {
         var spot = find(child);
         return spot == null ? HiddenChildren.find(hidden, child) : spot.node();
-    }
-
-    /// Whether an edit at or below it [is exact][JsonEdit#isExact].
-    boolean hasExactEdits() {
-        return edits.list().stream().anyMatch(each -> each.edit().isExact())
-                || Stream.concat(contestedChildren().stream(), LeafTree.list(hidden).stream())
-                        .anyMatch(leaf -> leaf instanceof JsonNode child && child.hasExactEdits());
     }
 
     List<JsonNode> contestedChildren() {

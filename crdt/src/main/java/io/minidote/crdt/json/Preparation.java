@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Excerpt;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.json.JsonEffect.Change;
@@ -56,7 +57,7 @@ public final class Preparation {
     private @Nullable KeyMapping wanted;
 
     Preparation(Content content, ReplicaId self, int level) {
-        isExtended = level >= Content.EXTENDED;
+        isExtended = !Capability.isPlain(level);
         this.content = content;
         this.self = self;
     }
@@ -274,7 +275,6 @@ public final class Preparation {
                         ? operand
                         : JsonNumbers.exact(
                                 operand.doubleValue(), () -> JsonNumbers.print(operand));
-        // Below its level the writer refuses an exact edit, and names the members to upgrade.
         var isExact =
                 JsonNumbers.isInteger(number)
                         && (isExtended

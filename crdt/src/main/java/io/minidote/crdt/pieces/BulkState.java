@@ -30,7 +30,7 @@ import java.util.Optional;
 /// do.
 public final class BulkState {
 
-    private static final int LEVEL = Capability.BULK_VALUES.level();
+    private static final int LEVEL = Capability.OLDEST_LEVEL;
     private static final Dot FIRST = new Dot(new ReplicaId("bulk", 0), 1);
 
     private final DataType<?, ?, ?> type;

@@ -12,9 +12,9 @@ import io.minidote.crdt.StringValue;
 
 /// Writes the state that a copy of a collection would have, from the leaves of the original.
 ///
-/// The bytes are those of `DataType.writeState` after the operations of [Description#copy] at level
-/// 0, in one transaction with the time 0. A set and a sorted set take one operation, and a hash
-/// takes one for each field.
+/// The bytes are those of `DataType.writeState` after the operations of [Description#copy] at the
+/// plain level, in one transaction with the time 0. A set and a sorted set take one operation, and
+/// a hash takes one for each field.
 public final class CopyState {
 
     private final CausalWriter out;

@@ -307,7 +307,7 @@ public final class Runs implements Weighed {
 
     /// Removes these elements, wherever they are.
     ///
-    /// @param names may name an element more than once, as the first release does
+    /// @param names may name an element more than once, as effects in old logs do
     /// @param remove null if nothing needs to be kept of them
     public Runs without(List<Names> names, @Nullable Dot remove) {
         var left = this;

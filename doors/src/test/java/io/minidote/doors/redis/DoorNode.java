@@ -455,8 +455,7 @@ final class DoorNode implements ReplicaAccess {
                     appended = saved.appends();
                     replicas.enqueue(this, new Input.Persisted(appended));
                 }
-                case Action.Draft(var slice, _, _) ->
-                        replicas.enqueue(this, new Input.Drafted(slice));
+                case Action.Draft(var slice, _) -> replicas.enqueue(this, new Input.Drafted(slice));
                 case Action.Propose propose -> replicas.propose(propose);
                 case Action.KeepLog _,
                         Action.StoreReports _,

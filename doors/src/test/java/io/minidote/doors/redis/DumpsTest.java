@@ -218,7 +218,7 @@ class DumpsTest {
     @Test
     void aFewBytesThatSayAStringEndsFarAwayAreNoDump() {
         var dot = new Dot(new ReplicaId("a", 1), 1);
-        var far = new Edit.SetRange(Edit.EARLIER_LONGEST - 1, Bytes.of("x"));
+        var far = new Edit.SetRange((8 << 20) - 1, Bytes.of("x"));
         var state =
                 StringValue.EMPTY.apply(
                         new StringValue.Effect.Edited(far, 1, List.of()),

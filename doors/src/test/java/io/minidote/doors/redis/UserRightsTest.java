@@ -416,31 +416,6 @@ class UserRightsTest {
         }
     }
 
-    /// Members of the earlier release have no passwords.
-    @Test
-    void usersAreChangedOnceAllMembersAreUpgraded() throws IOException {
-        var node = Replicas.running("a").node("a");
-        var mixed =
-                behind(
-                        node,
-                        new View(
-                                node.view().clock(),
-                                node.view().stable(),
-                                node.view().time(),
-                                node.view().objects(),
-                                node.view().membership(),
-                                node.view().answers(),
-                                0,
-                                View.NEVER));
-        try (var door =
-                        RedisDoor.open(
-                                RedisDoorOptions.at(0), mixed, Admin.none(), NodeInfo.none());
-                var client = new RespClient(door.address())) {
-            assertThat(client.ask("ACL", "SETUSER", "bob"))
-                    .startsWith("-ERR users can be changed once all members run this release");
-        }
-    }
-
     /// It would protect neither the peers, nor this node after a restart.
     @Test
     void aPasswordIsNotSetForOneRunOfOneNode() throws IOException {

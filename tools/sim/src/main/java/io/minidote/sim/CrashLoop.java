@@ -57,7 +57,7 @@ final class CrashLoop {
     /// The first start has a link, so that the members know one of the runs.
     private void begin() {
         var node = nodes.pick(chance);
-        if (node.hasServed() && nodes.size() > 1 && node.published().isUpgraded()) {
+        if (node.hasServed() && nodes.size() > 1) {
             var replica = node.self();
             restart(node);
             step(node, replica, run.agenda.micros() + LONGEST_MICROS);

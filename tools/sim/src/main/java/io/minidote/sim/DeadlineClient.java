@@ -8,7 +8,6 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
-import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
@@ -53,9 +52,7 @@ final class DeadlineClient {
         if (run.isCalm) {
             return;
         }
-        var changes = Change.all(changes());
-        Intent intent =
-                writing -> writing.isUpgraded() ? changes.on(writing) : new Intent.Outcome.Done(0);
+        var intent = Change.all(changes());
         nodes.pick(chance)
                 .ask(
                         "deadline client " + ++asked,

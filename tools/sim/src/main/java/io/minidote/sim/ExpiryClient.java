@@ -154,9 +154,7 @@ final class ExpiryClient {
         return writing -> (what.exists(writing) ? change : begin).on(writing);
     }
 
-    /// Makes all changes once every member accepts the rules that the checkers test.
     private static Intent all(Change<?, ?, ?>... changes) {
-        var intent = Change.all(List.of(changes));
-        return writing -> writing.isUpgraded() ? intent.on(writing) : new Intent.Outcome.Done(0);
+        return Change.all(List.of(changes));
     }
 }

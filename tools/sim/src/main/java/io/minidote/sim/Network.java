@@ -29,9 +29,6 @@ final class Network {
 
     private static final long LATE_MICROS = 1_500_000;
     private static final long SLOW_MICROS = 400_000;
-    private static final int FIRST_MESSAGE_OF_LEVEL_FIVE = 70;
-    private static final int FIRST_MESSAGE_OF_LEVEL_SIX = 90;
-    private static final int FIRST_MESSAGE_OF_LEVEL_SEVEN = 100;
     private static final int FIRST_MESSAGE_OF_LEVEL_EIGHT = 130;
 
     /// One direction of a link.
@@ -280,12 +277,7 @@ final class Network {
         }
         var empty = new Envelope(envelope.from(), envelope.cluster(), new PeerMessage.Accused());
         return Byte.toUnsignedInt(message.toArray()[PeerCodec.write(empty).length() - 1])
-                >= switch (node.release()) {
-                    case LEVEL_SEVEN -> FIRST_MESSAGE_OF_LEVEL_EIGHT;
-                    case LEVEL_SIX -> FIRST_MESSAGE_OF_LEVEL_SEVEN;
-                    case LEVEL_FIVE -> FIRST_MESSAGE_OF_LEVEL_SIX;
-                    default -> FIRST_MESSAGE_OF_LEVEL_FIVE;
-                };
+                >= FIRST_MESSAGE_OF_LEVEL_EIGHT;
     }
 
     /// Notes that a message is lost, or will be late for this time.

@@ -1,7 +1,6 @@
 package io.minidote.sim;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Frame;
@@ -284,14 +283,13 @@ final class NodeDisk {
         }
     }
 
-    void draft(List<Objects.Entry<?, ?, ?>> objects, int level) throws IOException {
+    void draft(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
         run.tally.add(Count.SLICE_MERGED);
         if (!objects.isEmpty()) {
-            check(Capability.DRAFTS.level(), "a draft");
-            check(level, "the form of a draft");
-            drafted.addAll(SavedCodec.collect(sink -> DraftCodec.objects(objects, level, sink)));
+            objects.forEach(object -> check(object.level(), object));
+            drafted.addAll(SavedCodec.collect(sink -> DraftCodec.objects(objects, sink)));
         }
-        draft.add(objects, level);
+        draft.add(objects);
     }
 
     void keep(SnapshotDraft received) throws IOException {

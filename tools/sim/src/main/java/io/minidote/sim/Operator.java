@@ -2,7 +2,6 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.membership.Release;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
@@ -230,9 +229,7 @@ final class Operator {
     void depart(SimulatedNode node, Departure how, Duration timeout) {
         var replica = node.self();
         leaving++;
-        run.tell(
-                new Event.AskedToLeave(
-                        replica, node.release() != Release.ANNOUNCED, how == Departure.FOR_GOOD));
+        run.tell(new Event.AskedToLeave(replica, how == Departure.FOR_GOOD));
         node.ask(
                 NAME,
                 Event.Kind.LEAVE,

@@ -1,7 +1,6 @@
 package io.minidote.sim;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
@@ -54,7 +53,7 @@ final class Pipelines {
         return Batch.of(intents);
     }
 
-    /// Assigns a further string of a map in the same change, once the format level allows that.
+    /// Assigns a further string of a map in the same change.
     private static Intent intent(Change<?, ?, ?> change) {
         var single = Change.all(List.of(change));
         if (!(change.operation()
@@ -72,11 +71,7 @@ final class Pipelines {
                                 List.of(
                                         Map.entry(field.key(), value),
                                         Map.entry(Bytes.EMPTY, value))));
-        return single.instead(writing ->
-                (!Capability.FIELD_ASSIGNMENTS.isIn(writing.level())
-                                ? single
-                                : Change.all(List.of(both)))
-                        .on(writing));
+        return single.instead(Change.all(List.of(both))::on);
     }
 
     private static Change<?, ?, ?> any(Chance chance) {

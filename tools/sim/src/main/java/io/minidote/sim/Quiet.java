@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.base.Capability;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.time.Pace;
@@ -58,8 +57,7 @@ final class Quiet {
                 && !needsAllLinks();
     }
 
-    /// The founding of a cluster needs all links, too. So does a removal below the level of edges,
-    /// and no edge can join before its end.
+    /// The founding of a cluster needs all links, too.
     private boolean needsAllLinks() {
         return nodes.hubs().stream().noneMatch(SimulatedNode::hasServed)
                 || nodes.stream()
@@ -68,13 +66,8 @@ final class Quiet {
                                         || nodes.stream()
                                                 .map(SimulatedNode::published)
                                                 .anyMatch(view ->
-                                                        view.membership().isForgotten(node.self())
-                                                                || node.isEdge()
-                                                                        && !view.membership()
-                                                                                .leaving()
-                                                                                .isEmpty()
-                                                                        && !Capability.EDGES.isIn(
-                                                                                view.level())));
+                                                        view.membership()
+                                                                .isForgotten(node.self())));
     }
 
     private @Nullable Supplier<String> betweenNeighbours(Network network) {

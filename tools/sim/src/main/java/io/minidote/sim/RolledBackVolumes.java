@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.disk.SimulatedDisk;
@@ -38,9 +37,6 @@ final class RolledBackVolumes {
     private final List<Session> sessions;
     private final Operator operator;
     private final Chance chance;
-
-    /// A replica waits for its reported events only if its data has the format level for that.
-    private int levelOfSnapshot;
 
     /// A start waits only for the other hubs that its data names.
     private boolean namesOtherHub;
@@ -99,7 +95,6 @@ final class RolledBackVolumes {
             var replica = node.self();
             var copy = node.disk().copy(chance.seed());
             var saved = node.durable();
-            levelOfSnapshot = node.published().level();
             namesOtherHub =
                     node.published().membership().hubs().stream()
                             .anyMatch(hub -> !hub.equals(replica));
@@ -149,13 +144,11 @@ final class RolledBackVolumes {
     private boolean hasOnlyReceived(SimulatedNode node, VectorClock saved) {
         var issued = saved.get(node.self());
         return node.isUp()
-                && Capability.RETURNED_FLOORS.isIn(levelOfSnapshot)
                 && node.durable().get(node.self()) == issued
                 && nodes.stream()
                         .map(SimulatedNode::published)
                         .allMatch(view ->
-                                Capability.RETURNED_FLOORS.isIn(view.level())
-                                        && view.clock().get(node.self()) == issued
+                                view.clock().get(node.self()) == issued
                                         && view.stable().total() > saved.total());
     }
 

@@ -189,14 +189,12 @@ final class RunningNode {
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
         }
-        if (run.has(Feature.WRITE_COPIES)
-                && settings.release().level() >= Release.LEVEL_FOUR.level()) {
+        if (run.has(Feature.WRITE_COPIES)) {
             requireCopies();
-        } else if (run.has(Feature.SITES)
-                && settings.release().level() >= Release.LEVEL_FOUR.level()) {
+        } else if (run.has(Feature.SITES)) {
             require(new CopyRule(run.sites.of(node.name()), 1, 1, copyRule.timeout()));
         }
-        if (run.has(Feature.PACED_PUSHES) && settings.release() != Release.EARLIER) {
+        if (run.has(Feature.PACED_PUSHES)) {
             run.tally.add(Count.PUSHES_PACED);
             inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
         }
@@ -659,8 +657,8 @@ final class RunningNode {
             }
             case Action.KeepState() -> disk.keep(transfers.keep());
             case Action.KeepLog kept -> disk.keep(kept);
-            case Action.Draft(var slice, var objects, var level) -> {
-                disk.draft(objects, level);
+            case Action.Draft(var slice, var objects) -> {
+                disk.draft(objects);
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);

@@ -1,7 +1,6 @@
 package io.minidote.sim;
 
 import io.minidote.membership.Release;
-import io.minidote.membership.Upgrade;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.CrossesOnce;
@@ -20,7 +19,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// The features and faults that a seed stands for.
 ///
@@ -352,23 +350,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     ///
     /// @param salt a random number of the node
     Release firstRelease(long salt) {
-        if (!has(Feature.MIXED_RELEASES)) {
-            return Release.ANNOUNCED;
-        }
-        if (kind != Kind.DRAWN) {
-            return seed >= DOCUMENTS_FROM && seed % 2 == 0
-                    ? Release.LEVEL_THREE
-                    : List.of(Release.EARLIER, Release.LEVEL_ONE, Release.LEVEL_TWO)
-                            .get(Math.floorMod(salt, 3));
-        }
-        // Most features are off while one node has an early release, so the latest is more likely.
-        var chance = Feature.MIXED_RELEASES.chance(seed);
-        var oldest = chance.percent(40) ? Upgrade.LEVEL - 1 : chance.below(Upgrade.LEVEL);
-        return new Chance(salt)
-                .pick(
-                        Stream.of(Release.values())
-                                .filter(it -> it != Release.ASSUMED && it.level() >= oldest)
-                                .toList());
+        return has(Feature.MIXED_RELEASES) && (kind != Kind.DRAWN || new Chance(salt).percent(70))
+                ? Release.LEVEL_SEVEN
+                : Release.ANNOUNCED;
     }
 
     /// The memory of a node. [TightMemory] raises a limit that the merged data exceeds.

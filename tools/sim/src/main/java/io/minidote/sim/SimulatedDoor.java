@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -90,27 +89,20 @@ final class SimulatedDoor {
                 other.hint(new Input.Connected(node.name()));
             }
         }
-        if (hasWaits()) {
-            beginCatchUp();
-        }
+        beginCatchUp();
     }
 
     /// The waits of this node. Half of the seeds have no barrier, which would hide a fault of the
     /// other waits.
     Optional<FailoverSettings> settings() {
         var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
-        return Optional.of(new FailoverSettings(SmallSettings.CATCH_UP, barrier, false))
-                .filter(_ -> hasWaits());
+        return Optional.of(new FailoverSettings(SmallSettings.CATCH_UP, barrier, false));
     }
 
     private void beginCatchUp() {
         hasBarrier = true;
         atStart = shown();
         waitBegan = run.agenda.micros();
-    }
-
-    private boolean hasWaits() {
-        return Capability.FAILOVER.isIn(node.release().level());
     }
 
     private void expired(String wait, String why, long began) {
@@ -179,10 +171,6 @@ final class SimulatedDoor {
 
     /// Holds the clients, and runs `then` when the node may stop.
     void drain(Runnable then) {
-        if (!hasWaits()) {
-            then.run();
-            return;
-        }
         isDraining = true;
         waitBegan = run.agenda.micros();
         var shown = node.published().clock();
@@ -222,9 +210,7 @@ final class SimulatedDoor {
 
     /// The replica ends for a merge in place.
     void merges() {
-        if (isOpen()
-                && !(holdsForMerge && node.clock().now().isAfter(mergeDeadline))
-                && hasWaits()) {
+        if (isOpen() && !(holdsForMerge && node.clock().now().isAfter(mergeDeadline))) {
             var members =
                     reachable().stream()
                             .filter(it -> !holdsForMerge || reachableAtHold.contains(it));
@@ -244,7 +230,7 @@ final class SimulatedDoor {
         switch (input) {
             case Input.Connected(var peer) -> contacts.put(peer, new Contact(null, now));
             case Input.Disconnected(var peer) -> contacts.remove(peer);
-            case Input.Stalled(var isFreeze) when isFreeze && hasWaits() -> beginCatchUp();
+            case Input.Stalled(var isFreeze) when isFreeze -> beginCatchUp();
             case Input.Received(var envelope) -> {
                 var isReport =
                         envelope.message() instanceof PeerMessage.Delivered

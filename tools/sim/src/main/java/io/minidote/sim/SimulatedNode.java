@@ -597,14 +597,11 @@ final class SimulatedNode {
 
     // ---- what reaches it -----------------------------------------------------------------------
 
-    /// Receives a message. A node of the earlier release drops those that it can't read. If the
-    /// cluster no longer admits that release, the operator upgrades the node.
+    /// Receives a message. If the cluster no longer admits the node's release, the operator
+    /// upgrades the node.
     ///
     /// @param altered whether the message was changed on the way
     void receive(Envelope envelope, long fingerprint, boolean altered) {
-        if (release == Release.EARLIER && !envelope.message().isEarlier()) {
-            return;
-        }
         if (release != Release.ANNOUNCED
                 && envelope.message().equals(new PeerMessage.Refused(Upgrade.REFUSAL))) {
             crash(false);

@@ -1,6 +1,6 @@
 package io.minidote.sim;
 
-import io.minidote.membership.Release;
+import java.util.stream.Collectors;
 import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,18 +102,10 @@ final class SimultaneousCommands {
         return true;
     }
 
-    /// The running members. Two of an earlier release would not take turns, so only the first of
-    /// them is included.
+    /// The running members.
     private List<SimulatedNode> members() {
-        var members = new ArrayList<SimulatedNode>();
-        var hasEarlier = false;
-        for (var node : nodes) {
-            var isEarlier = node.release() != Release.ANNOUNCED;
-            if (node.published().membership().remains(node.self()) && !(isEarlier && hasEarlier)) {
-                members.add(node);
-                hasEarlier |= isEarlier;
-            }
-        }
-        return members;
+        return nodes.stream()
+                .filter(node -> node.published().membership().remains(node.self()))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 }

@@ -18,8 +18,6 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.membership.Release;
-import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -154,7 +152,7 @@ class BrokenValuesTest {
                 objects.build(),
                 view.membership(),
                 view.answers(),
-                view.isUpgraded() ? Upgrade.LEVEL : 0,
+                view.level(),
                 View.NEVER);
     }
 
@@ -249,7 +247,13 @@ class BrokenValuesTest {
 
     @Test
     void aTimeToLiveOutlastsItsValue() {
-        checker("right values").notices(livesAsBefore());
+        checker("right values")
+                .notices(
+                        updating(_ ->
+                                (writing, change) ->
+                                        change.operation() instanceof Expiry.Operation.Persist
+                                                ? Prepared.nothing()
+                                                : change.on(writing)));
     }
 
     /// A removal of the last content drops the life, too.
@@ -355,33 +359,6 @@ class BrokenValuesTest {
                                         Writing.class.getClassLoader(),
                                         new Class<?>[] {Writing.class},
                                         handler.apply(writing))));
-    }
-
-    /// Replicas that write lives as the release before did, for clients that expect more.
-    private static Subject.Maker livesAsBefore() {
-        return (self, settings, saved) ->
-                new Broken(Subject.real(self, settings.with(Release.EARLIER), saved)) {
-                    @Override
-                    Input input(Input input) {
-                        return switch (input) {
-                            case Input.Update(var id, var atLeast, var until, var intent) ->
-                                    new Input.Update(id, atLeast, until, asIfUpgraded(intent));
-                            case Input.Commit(var id, var open, var unchanged, var intent) ->
-                                    new Input.Commit(id, open, unchanged, asIfUpgraded(intent));
-                            default -> input;
-                        };
-                    }
-                };
-    }
-
-    private static Intent asIfUpgraded(Intent intent) {
-        return through(
-                intent,
-                writing ->
-                        (_, method, arguments) ->
-                                method.getName().equals("isUpgraded")
-                                        ? true
-                                        : method.invoke(writing, arguments));
     }
 
     /// It goes on from the latest time it has ever been told. A majority would hide that.

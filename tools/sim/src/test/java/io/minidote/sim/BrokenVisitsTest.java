@@ -6,7 +6,6 @@ import static io.minidote.sim.BrokenReplicas.publishing;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
@@ -28,16 +27,6 @@ class BrokenVisitsTest {
                 .skip(number)
                 .findFirst()
                 .orElseThrow();
-    }
-
-    /// That is the rule of format level 6.
-    @Test
-    void aReplicaThatRetiresOnlyAllLeavingMembersAtOnceIsNoticed() {
-        checker("removals end")
-                .in(BrokenVisitsTest::calmVisits)
-                .from(2)
-                .notices((self, settings, saved) ->
-                        Subject.real(self, settings.with(Release.LEVEL_SIX), saved));
     }
 
     @Test

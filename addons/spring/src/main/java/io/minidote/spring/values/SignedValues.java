@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.minidote.api.Codec;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -18,9 +17,8 @@ import java.util.stream.Collectors;
 
 /// The starter's own format: a signed value, by Java's serialisation or as JSON.
 ///
-/// Release 0.7 reads only its unsigned JSON, and ignores unknown properties there. So while the
-/// cluster may have such an instance, a value is that JSON with the signed bytes as its first
-/// property. An instance that changes or removes the value then affects both forms.
+/// Stored values may have two further forms: unsigned JSON, and that JSON with the signed bytes as
+/// its first property.
 final class SignedValues implements ValueFormat {
 
     private static final byte SERIALISED = 1;
@@ -34,7 +32,7 @@ final class SignedValues implements ValueFormat {
     private final Serialisation serialisation;
     private final CheckedJson json;
 
-    /// The JSON of release 0.7; empty without Jackson.
+    /// Reads unsigned JSON; empty without Jackson.
     private final Optional<Codec<Object>> unsigned;
 
     SignedValues(
@@ -68,20 +66,7 @@ final class SignedValues implements ValueFormat {
         }
         var signed = Arrays.copyOf(content, content.length + KeyRing.LENGTH);
         System.arraycopy(keys.sign(place, content), 0, signed, content.length, KeyRing.LENGTH);
-        return Capability.SIGNED_VALUES.isIn(keys.level()) ? signed : withUnsigned(signed, value);
-    }
-
-    private byte[] withUnsigned(byte[] signed, Object value) {
-        if (unsigned.isEmpty()) {
-            return signed;
-        }
-        try {
-            var earlier = new String(unsigned.get().encode(value), ISO_8859_1);
-            var text = Base64.getEncoder().encodeToString(signed);
-            return (BOTH_FORMS + text + "\"," + earlier.substring(1)).getBytes(ISO_8859_1);
-        } catch (IOException | RuntimeException | StackOverflowError unwritable) {
-            return signed; // release 0.7 could not store this value either
-        }
+        return signed;
     }
 
     @Override

@@ -30,6 +30,9 @@ public final class SigningKeys {
     /// The values of earlier releases stay valid for at least this time after an upgrade.
     private static final Duration LEAST_TRANSITION = Duration.ofDays(30);
 
+    /// Members below this format level have stored unsigned JSON.
+    private static final int FIRST_SIGNED_LEVEL = 7;
+
     private record Parsed(GrowOnlySet elements, KeyRing ring) {}
 
     private final Store store;
@@ -107,7 +110,7 @@ public final class SigningKeys {
     boolean acceptsUnsigned(KeyRing ring) {
         return ring.hasEnd(KeyRing.UNSIGNED)
                 ? ring.lasts(KeyRing.UNSIGNED, now())
-                : !Capability.SIGNED_VALUES.isIn(level()) || hasRunUnsigned();
+                : hasRunUnsigned();
     }
 
     private boolean hasRunUnsigned() {
@@ -116,7 +119,7 @@ public final class SigningKeys {
         view.forEachKey(Upgrade.BUCKET, members::add);
         return members.stream()
                 .map(member -> view.read(new Key<>(Upgrade.BUCKET, member, GrowOnlySet.TYPE)))
-                .anyMatch(announced -> Upgrade.hasRunBelow(Capability.SIGNED_VALUES, announced));
+                .anyMatch(announced -> Upgrade.hasRunBelow(FIRST_SIGNED_LEVEL, announced));
     }
 
     /// The signature of some bytes at a place.

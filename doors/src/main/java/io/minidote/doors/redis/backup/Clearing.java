@@ -64,8 +64,7 @@ final class Clearing {
         if (adjust(bounded) instanceof Answer.Failure failure) {
             return failure;
         }
-        if (writing.isUpgraded()
-                && (wins || bans(read(TwoPhaseSet.TYPE)) || bans(read(RecursiveResetMap.TYPE)))) {
+        if (wins || bans(read(TwoPhaseSet.TYPE)) || bans(read(RecursiveResetMap.TYPE))) {
             var _ =
                     writing.update(
                             new Key<>(bucket, key, Deletions.TYPE), Deletions.Operation.DELETE);

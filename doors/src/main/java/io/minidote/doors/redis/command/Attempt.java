@@ -238,7 +238,7 @@ public class Attempt implements Writing, ReadContext {
     /// the request, and a single long value can't be split.
     private <S extends Crdt<S, O, E>, O, E> void chargeResult(
             Key<S, O, E> key, O operation, long admitted) {
-        var size = ChangeSize.ofOperation(operation, writing.level());
+        var size = ChangeSize.ofOperation(operation);
         if (size.bytes() <= admitted) {
             return;
         }

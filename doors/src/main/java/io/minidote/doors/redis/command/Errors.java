@@ -8,7 +8,6 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.replica.Response;
-import io.minidote.replica.Writing;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Move;
 import java.util.Locale;
@@ -82,13 +81,6 @@ public final class Errors {
     public static final Answer HEAP_FULL = Answer.error(HeapFull.WHY);
 
     private Errors() {}
-
-    public static Answer noStreamsYet(Writing writing) {
-        return Answer.error(
-                writing.levelRefusal(
-                        "streams need every member of the cluster to run a release that knows them:"
-                                + " see minidote status"));
-    }
 
     public static Answer unknownCommand(Request request) {
         var said =

@@ -1,7 +1,6 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Edit;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import java.util.Arrays;
@@ -133,12 +132,9 @@ public final class Request {
         return door.databases();
     }
 
-    /// How many bytes a command may make a string long. The release before this one has a limit of
-    /// its own.
-    public int longest(boolean isUpgraded) {
-        return isUpgraded
-                ? door.largestValue()
-                : Math.min(door.largestValue(), Edit.EARLIER_LONGEST);
+    /// How many bytes a command may make a string long.
+    public int longest() {
+        return door.largestValue();
     }
 
     /// How its door deletes keys.

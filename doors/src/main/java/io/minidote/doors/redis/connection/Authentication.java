@@ -12,7 +12,6 @@ import io.minidote.doors.users.LoginBarrier;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.doors.users.WrongRule;
-import io.minidote.membership.LevelHold;
 import io.minidote.replica.Intent;
 import io.minidote.state.View;
 import java.time.Duration;
@@ -29,10 +28,6 @@ import java.util.function.Supplier;
 /// login that succeeds with old users is provisional, so that operators reach a node that can't
 /// start. It is checked again behind the [LoginBarrier].
 public final class Authentication {
-
-    public static final String NOT_UPGRADED =
-            "users can be changed once all members run this release: earlier ones have no"
-                    + " passwords, and let everybody in; minidote status names them";
 
     /// Maximum time that a login waits for the data. Then it gets LOADING.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -254,10 +249,7 @@ public final class Authentication {
     public void setUser(Request request) {
         var name = request.word(2);
         var view = client.replica().view();
-        if (!view.isUpgraded()) {
-            replyQueue.reply(
-                    Answer.error(LevelHold.of(view.read(LevelHold.KEY)).refusal(NOT_UPGRADED)));
-        } else if (name.length() == 0 || name.text().matches("(?s).*[ \0].*")) {
+        if (name.length() == 0 || name.text().matches("(?s).*[ \0].*")) {
             replyQueue.reply(Answer.error("Usernames can't contain spaces or null characters"));
         } else {
             setUser(request, name, view);

@@ -1,7 +1,6 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.budget.HeapFull;
@@ -160,7 +159,7 @@ public final class BackupReads {
         return Answer.many(
                 Answer.number(argument),
                 Answer.number(Math.min(request, transaction) - HEADER_BYTES),
-                Answer.number(view.isUpgraded() ? 1 : 0),
+                Answer.number(1), // all types are accepted
                 Answer.number(client.login().mayEverything(view) ? 1 : 0),
                 Answer.number(RdbValue.Kind.ALL.size()));
     }
@@ -243,14 +242,12 @@ public final class BackupReads {
             return !bucket.equals(Upgrade.BUCKET) && !bucket.equals(Users.BUCKET);
         }
 
-        /// Without them, another cluster could not read the values of the Spring starter. Below
-        /// their level those values are also unsigned, and an earlier release may get the backup.
+        /// Without them, another cluster could not read the values of the Spring starter.
         void addSigningKeys() {
             var view = views.get();
             var entry = StarterData.SIGNING_KEYS_IN_BACKUP;
             var stored = StarterData.ofBackup(entry.bucket(), entry.key());
-            if (Capability.SIGNED_VALUES.isIn(view.level())
-                    && view.read(stored.object(GrowOnlySet.TYPE)).exists()) {
+            if (view.read(stored.object(GrowOnlySet.TYPE)).exists()) {
                 bucket = entry.bucket();
                 waiting.add(Map.entry(entry.key(), List.of(GrowOnlySet.TYPE)));
             }

@@ -11,7 +11,6 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
-import io.minidote.doors.redis.connection.Authentication;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
@@ -109,9 +108,6 @@ public final class AclCommands {
     private AclCommands() {}
 
     private static Answer delete(Writing writing, Request request) {
-        if (!writing.isUpgraded()) {
-            return Answer.error(writing.levelRefusal(Authentication.NOT_UPGRADED));
-        }
         var names = request.from(2);
         if (names.contains(Users.DEFAULT)) {
             return Answer.error("The 'default' user cannot be removed");

@@ -3,7 +3,6 @@ package io.minidote.doors.redis.data;
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Key;
@@ -11,7 +10,6 @@ import io.minidote.crdt.Pieces;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.Charges;
-import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
@@ -26,9 +24,6 @@ public final class Arrivals {
     /// Adds a piece of a value of Redis to a key, or replaces the key by a first piece.
     public static Answer fromRedis(
             Writing writing, Bytes bucket, Bytes key, Piece piece, boolean continues) {
-        if (piece.type() == EntryStream.TYPE && !writing.isUpgraded()) {
-            return Errors.noStreamsYet(writing);
-        }
         Charges.report(Price.WRITE, piece.words().size(), 0);
         if (piece.type().hasJsonValues()) {
             Charges.report(

@@ -138,7 +138,7 @@ public final class BitFields {
 
     private static Answer look(ReadContext context, Request request) {
         var options = new OptionReader(request, 2);
-        var steps = steps(options, request.longest(true));
+        var steps = steps(options, request.longest());
         if (steps.stream().anyMatch(Step::writes)) {
             options.fail("BITFIELD_RO only supports the GET subcommand");
         }
@@ -152,7 +152,7 @@ public final class BitFields {
 
     private static Answer change(Writing writing, Request request) {
         var options = new OptionReader(request, 2);
-        var steps = steps(options, request.longest(writing.isUpgraded()));
+        var steps = steps(options, request.longest());
         if (options.failure().isPresent()) {
             return options.failure().get();
         }

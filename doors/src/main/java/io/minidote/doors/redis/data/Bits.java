@@ -94,7 +94,7 @@ public final class Bits {
     }
 
     private static Answer set(Writing writing, Request request) {
-        var offset = offset(request.word(2), request.longest(writing.isUpgraded()));
+        var offset = offset(request.word(2), request.longest());
         if (offset.isEmpty()) {
             return BAD_OFFSET;
         }
@@ -114,7 +114,7 @@ public final class Bits {
     }
 
     private static Answer get(ReadContext context, Request request) {
-        var offset = offset(request.word(2), request.longest(true));
+        var offset = offset(request.word(2), request.longest());
         return offset.isEmpty()
                 ? BAD_OFFSET
                 : Strings.KIND.look(

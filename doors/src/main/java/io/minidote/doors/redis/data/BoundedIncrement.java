@@ -154,9 +154,7 @@ public final class BoundedIncrement {
         }
         var operation =
                 isDecimal
-                        ? Strings.increment(
-                                writing,
-                                Strings.number(string).orElseThrow(),
+                        ? new StringValue.Operation.IncrementDecimal(
                                 Decimal.of(added).orElseThrow())
                         : Strings.addition(string, added.longValue());
         var done =

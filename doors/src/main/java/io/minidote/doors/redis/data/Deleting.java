@@ -17,9 +17,6 @@ import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import io.minidote.state.KeyPrefix;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The deletion of keys at this door. Concurrent updates survive it, unless `redis.delete-wins`
 /// contains a prefix of the key.
@@ -27,8 +24,6 @@ import org.slf4j.LoggerFactory;
 /// The setting applies to keys and hash fields that a client deletes. It does not apply to replaced
 /// or expired ones, nor to a key that loses its last element.
 public final class Deleting implements Deletion {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Deleting.class);
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -50,7 +45,6 @@ public final class Deleting implements Deletion {
                                     Hashes.delete(writing, request, Operation.Delete::new)));
 
     private final List<KeyPrefix> wins;
-    private final AtomicBoolean warned = new AtomicBoolean();
 
     /// @param wins the setting `redis.delete-wins`
     public Deleting(List<KeyPrefix> wins) {
@@ -74,15 +68,7 @@ public final class Deleting implements Deletion {
     /// Whether `redis.delete-wins` applies to a key, which need not exist.
     @Override
     public boolean wins(Writing writing, Bytes bucket, Bytes key) {
-        if (wins.isEmpty() || wins.stream().noneMatch(prefix -> prefix.has(bucket, key))) {
-            return false;
-        }
-        if (!writing.isUpgraded() && !warned.getAndSet(true)) {
-            LOG.warn(
-                    "redis.delete-wins has no effect until every member of the cluster runs a"
-                            + " release that knows it: concurrent updates survive deletions");
-        }
-        return writing.isUpgraded();
+        return !wins.isEmpty() && wins.stream().anyMatch(prefix -> prefix.has(bucket, key));
     }
 
     private static Answer deleteAndWin(Writing writing, Request request) {

@@ -358,7 +358,8 @@ public final class Hashes {
                     if (before.isEmpty() || more.isEmpty()) {
                         return Answer.error("hash value is not a float");
                     }
-                    var change = field.change(Strings.increment(writing, before.get(), more.get()));
+                    var change =
+                            field.change(new StringValue.Operation.IncrementDecimal(more.get()));
                     return RedisType.update(
                             writing,
                             key,

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.data;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.budget.Price;
@@ -77,7 +78,8 @@ public final class Payload {
 
         /// A new object with the same value; empty if the type has no operations for that.
         public Optional<Item<S, O, E>> anew() {
-            return Description.copy(type, state, 0).flatMap(operations -> of(type, operations));
+            return Description.copy(type, state, Capability.PLAIN_LEVEL)
+                    .flatMap(operations -> of(type, operations));
         }
 
         public Iterator<Piece> pieces() {

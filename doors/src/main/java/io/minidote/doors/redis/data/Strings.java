@@ -384,7 +384,7 @@ public final class Strings {
         return RedisType.update(
                 writing,
                 key,
-                increment(writing, before.get(), more.get()),
+                new Operation.IncrementDecimal(more.get()),
                 () -> new Answer.Bulk(writing.read(key).value()));
     }
 
@@ -395,13 +395,6 @@ public final class Strings {
     /// The number in a string, 0 if the key does not exist. Returns nothing if it is no number.
     static Optional<Decimal> number(StringValue string) {
         return string.exists() ? Decimal.read(string.value()) : Optional.of(Decimal.ZERO);
-    }
-
-    /// Members of an earlier release can't read decimal increments, so they get the sum.
-    static Operation increment(Writing writing, Decimal before, Decimal more) {
-        return writing.isUpgraded()
-                ? new Operation.IncrementDecimal(more)
-                : new Operation.Assign(Bytes.of(before.plus(more).toString()));
     }
 
     private static KeyAccess accessOfSet(List<Bytes> words) {

@@ -82,8 +82,7 @@ public final class Substrings {
                 writing,
                 request,
                 (key, string) -> {
-                    if (string.length() + (long) more.length()
-                            > request.longest(writing.isUpgraded())) {
+                    if (string.length() + (long) more.length() > request.longest()) {
                         return Errors.TOO_LONG;
                     }
                     return edit(
@@ -108,7 +107,7 @@ public final class Substrings {
                 writing,
                 request,
                 (key, _) ->
-                        !range.isEmpty() && range.reaches() > request.longest(writing.isUpgraded())
+                        !range.isEmpty() && range.reaches() > request.longest()
                                 ? Errors.TOO_LONG
                                 : edit(writing, key, range));
     }

@@ -4,7 +4,6 @@ import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
 
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.base.MalformedBytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
@@ -255,11 +254,6 @@ public final class Ingest {
         }
         RestoreCommands.requireRoom(request.from(5));
         if (hold.getAsLong() >= 0) {
-            if (!Capability.EXPIRY_HOLDS.isIn(writing.level())) {
-                return Answer.error(
-                        writing.levelRefusal(
-                                "commands can be imported once all members run this release: see minidote status"));
-            }
             writing.conditions().holdExpiry(hold.getAsLong());
             var until = writing.time().millis() + LONGEST_BREAK.toMillis();
             HOLD.put(writing, new ExpiryHold(hold.getAsLong(), until).bytes());

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.ingest;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.EntryStream;
@@ -104,7 +105,8 @@ final class Replay {
         }
         var due = Lifetimes.due(ReadContext.of(writing), request.bucket(), request.word(1));
         var copy = new ArrayList<StreamOperation>(List.of(new StreamOperation.Reset()));
-        for (var operation : Description.copy(EntryStream.TYPE, stream, 0).orElseThrow()) {
+        for (var operation :
+                Description.copy(EntryStream.TYPE, stream, Capability.PLAIN_LEVEL).orElseThrow()) {
             copy.add(
                     operation instanceof StreamOperation.SetLast(var last, var added)
                                     && last.compareTo(id) > 0

@@ -95,7 +95,7 @@ public sealed interface Event {
     /// An operator asks a replica to leave, or to be rebuilt.
     ///
     /// @param isQuiet whether the faults have stopped, and all members have the same data
-    record AskedToLeave(ReplicaId at, boolean isEarlierRelease, boolean isQuiet) implements Event {}
+    record AskedToLeave(ReplicaId at, boolean isQuiet) implements Event {}
 
     /// A replica has left the cluster.
     ///

@@ -14,10 +14,6 @@ import java.util.TreeSet;
 ///
 /// Looked at: each replica that gives up its data after it has announced its leave, and each answer
 /// to a leave in a quiet cluster.
-///
-/// A member of an earlier release does not wait for its turn. If it announces its leave together
-/// with another member, both may have to join again. If that other member crashes then, it can't
-/// know that it was the last.
 final class OneMemberStays extends Checker {
 
     /// The hubs that were admitted, and have not given up their data by a leave.
@@ -33,12 +29,6 @@ final class OneMemberStays extends Checker {
 
     private final Set<ReplicaId> left = new TreeSet<>();
 
-    /// The replicas that have started again between their announcement and its confirmation.
-    private final Set<ReplicaId> interrupted = new TreeSet<>();
-
-    /// The replicas that were asked to leave while they ran an earlier release.
-    private final Set<ReplicaId> earlier = new TreeSet<>();
-
     /// The replicas that nothing hinders to leave.
     private final Set<ReplicaId> undisturbed = new TreeSet<>();
 
@@ -49,10 +39,7 @@ final class OneMemberStays extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.AskedToLeave(var at, var isEarlierRelease, var isQuiet) -> {
-                if (isEarlierRelease) {
-                    earlier.add(at);
-                }
+            case Event.AskedToLeave(var at, var isQuiet) -> {
                 if (isQuiet) {
                     undisturbed.add(at);
                     keepers.retainAll(members.getOrDefault(at, keepers));
@@ -65,9 +52,6 @@ final class OneMemberStays extends Checker {
                 var dot = announcements.get(at);
                 if (dot != null && !recovered.contains(dot)) {
                     announced.remove(at);
-                }
-                if (announced.contains(at) && !left.contains(at)) {
-                    interrupted.add(at);
                 }
             }
             case Event.Stopped(var at) -> {
@@ -102,15 +86,13 @@ final class OneMemberStays extends Checker {
             left.add(at);
             givesUp(at);
             require(
-                    !undisturbed.contains(at)
-                            || !announced.containsAll(keepers)
-                            || isUnconfirmedEarlier(),
+                    !undisturbed.contains(at) || !announced.containsAll(keepers),
                     "%s has left a quiet cluster whose other members are leaving: %s",
                     at,
                     keepers);
         } else if (undisturbed.contains(at)) {
             check(
-                    remaining.equals(Set.of(at)) || isUnconfirmedEarlier(),
+                    remaining.equals(Set.of(at)),
                     "%s was asked to leave a quiet cluster, and answered %s; the members are %s",
                     at,
                     response,
@@ -119,18 +101,10 @@ final class OneMemberStays extends Checker {
         undisturbed.remove(at);
     }
 
-    /// Whether a member of an earlier release and another one both wait, or have waited in vain,
-    /// for the confirmation of their announcements.
-    private boolean isUnconfirmedEarlier() {
-        return excused(
-                earlier.stream()
-                        .anyMatch(each -> announced.contains(each) && !left.contains(each)));
-    }
-
     private void givesUp(ReplicaId at) {
         keepers.remove(at);
         check(
-                !keepers.isEmpty() || !interrupted.isEmpty() && isUnconfirmedEarlier(),
+                !keepers.isEmpty(),
                 "%s gives up its data, and all other members have left: %s",
                 at,
                 announced);

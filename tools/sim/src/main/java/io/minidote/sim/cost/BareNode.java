@@ -124,7 +124,7 @@ abstract class BareNode implements StateFiles.Host {
                 appended = saved.appends();
                 tell(new Input.Persisted(appended));
             }
-            case Action.Draft(var slice, _, _) -> tell(new Input.Drafted(slice));
+            case Action.Draft(var slice, _) -> tell(new Input.Drafted(slice));
             case Action.KeepLog _,
                     Action.StoreReports _,
                     Action.StoreTimeFloor _,

@@ -91,7 +91,6 @@ public final class Recording implements Writing {
                                 isInteractive && !isStrong,
                                 isStrong,
                                 isStrong ? writing.conditions().seen() : VectorClock.EMPTY,
-                                writing.isUpgraded(),
                                 recording.steps));
             }
             return outcome;
@@ -188,11 +187,6 @@ public final class Recording implements Writing {
     @Override
     public int level() {
         return writing.level();
-    }
-
-    @Override
-    public boolean isUpgraded() {
-        return writing.isUpgraded();
     }
 
     @Override

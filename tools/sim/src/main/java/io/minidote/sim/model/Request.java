@@ -98,9 +98,7 @@ final class Request {
 
     /// A write to an expired place removes its content first.
     private void expire(Place place, long end) {
-        if (execution.isUpgraded()) {
-            removals.expires(commit, place, end);
-        }
+        removals.expires(commit, place, end);
         var from = commit.changes.size();
         place.types().stream().filter(place::expires).forEach(type -> place.reset(type, commit));
         commit.expiries.set(from, commit.changes.size());
@@ -341,9 +339,7 @@ final class Request {
                     Lives.text(expected),
                     Lives.text(end));
         }
-        if (execution.isUpgraded()) {
-            judgeForm(place, after, isStrong);
-        }
+        judgeForm(place, after, isStrong);
     }
 
     /// A life must have the form that concurrent updates need.

@@ -1,7 +1,6 @@
 package io.minidote.sim.random;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
@@ -34,8 +33,7 @@ public final class BoardChanges {
     public Intent before(Intent last) {
         return writing -> {
             var isRow = chance.percent(20);
-            var count =
-                    !Capability.DOCUMENTS.isIn(writing.level()) ? 0 : isRow ? ROW : chance.below(6);
+            var count = isRow ? ROW : chance.below(6);
             for (var i = 0; i < count; i++) {
                 var root = writing.read(Board.KEY).root();
                 var change = new Change<>(Board.KEY, isRow ? inMiddle(root) : any(root));

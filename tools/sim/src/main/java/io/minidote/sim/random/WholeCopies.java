@@ -1,7 +1,7 @@
 package io.minidote.sim.random;
 
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -108,11 +108,15 @@ public final class WholeCopies {
         for (var i = 0; i < operations.size() && refusals.isEmpty(); i++) {
             switch (writing.update(key, operations.get(i))) {
                 case Prepared.Refused<E>(var why) -> refusals.add(why);
-                case Prepared.Effect<E>(var effect)
-                        when key.type().effectLevel(effect) == Capability.BULK_VALUES.level() ->
-                        inBulk.run();
+                case Prepared.Effect<E>(var effect) when isBulk(effect) -> inBulk.run();
                 default -> {}
             }
         }
+    }
+
+    private static boolean isBulk(Object effect) {
+        return effect instanceof AddWinsSet.Operation.Add(BulkList<Bytes> _)
+                || effect instanceof ScoredSet.Effect.Add(BulkList<?> _)
+                || effect instanceof RecursiveResetMap.Effect.Assign(BulkList<?> _);
     }
 }

@@ -1,7 +1,6 @@
 package io.minidote.sim.random;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -127,17 +126,13 @@ public final class Workload {
                 : Change.all(changes);
     }
 
-    /// Changes documents before another intent. A cluster that is not upgraded refuses them, so
-    /// they are then left out in most cases.
+    /// Changes documents before another intent.
     private Intent withDocuments(Intent last) {
-        var isBold = chance.percent(5);
         var first = IntStream.rangeClosed(0, chance.below(3)).mapToObj(_ -> document()).toList();
         return writing -> {
-            if (isBold || Capability.DOCUMENTS.isIn(writing.level())) {
-                for (var intent : first) {
-                    if (intent.on(writing) instanceof Intent.Outcome.Refused refused) {
-                        return refused;
-                    }
+            for (var intent : first) {
+                if (intent.on(writing) instanceof Intent.Outcome.Refused refused) {
+                    return refused;
                 }
             }
             return last.on(writing);

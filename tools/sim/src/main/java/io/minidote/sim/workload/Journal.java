@@ -7,7 +7,6 @@ import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.replica.Intent;
-import io.minidote.replica.Writing;
 import java.util.List;
 
 /// A stream with one consumer group, which several clients write and read at any replica.
@@ -25,7 +24,7 @@ public final class Journal {
 
     /// Adds an entry, and creates the group where this replica knows of none.
     public static Intent add(Bytes name) {
-        return ifPossible(writing -> {
+        return writing -> {
             var entries = writing.read(ENTRIES);
             if (!entries.hasGroup(GROUP)) {
                 writing.update(ENTRIES, new StreamOperation.CreateGroup(GROUP, StreamId.ZERO));
@@ -39,31 +38,24 @@ public final class Journal {
                             .orElseThrow();
             writing.update(ENTRIES, new StreamOperation.Add(id, List.of(name, name)));
             return new Intent.Outcome.Done(id);
-        });
+        };
     }
 
     /// Hands the next entries of the group to a consumer.
     public static Intent deliver(Bytes consumer, int most) {
-        return ifPossible(writing -> {
+        return writing -> {
             writing.update(ENTRIES, new StreamOperation.Deliver(GROUP, consumer, most, true));
             return new Intent.Outcome.Done(consumer);
-        });
+        };
     }
 
     /// Removes the oldest entries.
     public static Intent trim() {
-        return ifPossible(writing -> {
+        return writing -> {
             writing.read(ENTRIES)
                     .upToAllBut(KEPT)
                     .ifPresent(id -> writing.update(ENTRIES, new StreamOperation.Trim(id)));
             return new Intent.Outcome.Done(KEPT);
-        });
-    }
-
-    private static Intent ifPossible(Intent intent) {
-        return (Writing writing) ->
-                writing.isUpgraded()
-                        ? intent.on(writing)
-                        : new Intent.Outcome.Refused("a member does not know streams");
+        };
     }
 }

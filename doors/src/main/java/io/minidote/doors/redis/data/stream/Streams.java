@@ -130,12 +130,10 @@ public final class Streams {
 
     /// Creates an empty stream if the key does not exist. Returns OK or the reason for a refusal.
     static Answer make(Writing writing, Request request, int key) {
-        return writing.isUpgraded()
-                ? RedisType.update(
-                        writing,
-                        KIND.key(request, key),
-                        new StreamOperation.SetLast(StreamId.ZERO, OptionalLong.empty()))
-                : Errors.noStreamsYet(writing);
+        return RedisType.update(
+                writing,
+                KIND.key(request, key),
+                new StreamOperation.SetLast(StreamId.ZERO, OptionalLong.empty()));
     }
 
     /// Updates the stream at the key in word 1. Returns `done` or the reason for a refusal.
@@ -224,9 +222,6 @@ public final class Streams {
         var id = id(writing, asked, last);
         if (id.isEmpty() || id.get().compareTo(last) <= 0) {
             return TOO_SMALL;
-        }
-        if (!writing.isUpgraded()) {
-            return Errors.noStreamsYet(writing);
         }
         var key = KIND.key(request, 1);
         return writing.update(key, new StreamOperation.Add(id.get(), words))

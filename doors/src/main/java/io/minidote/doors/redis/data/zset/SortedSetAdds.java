@@ -153,18 +153,14 @@ final class SortedSetAdds {
             return Answer.ZERO;
         }
         var count = options.contains(Option.CH) ? added + changed : added;
-        return RedisType.update(
-                writing, key, addition(writing, options, scores), Answer.number(count));
+        return RedisType.update(writing, key, addition(options, scores), Answer.number(count));
     }
 
     /// A condition such as GT also applies against concurrent scores.
-    private static Operation addition(
-            Writing writing, Set<Option> options, Map<Bytes, Score> scores) {
-        if (writing.isUpgraded()) {
-            for (var option : options) {
-                if (option.condition.isPresent()) {
-                    return new Operation.AddIf(option.condition.get(), scores);
-                }
+    private static Operation addition(Set<Option> options, Map<Bytes, Score> scores) {
+        for (var option : options) {
+            if (option.condition.isPresent()) {
+                return new Operation.AddIf(option.condition.get(), scores);
             }
         }
         return new Operation.Add(scores);
@@ -189,7 +185,7 @@ final class SortedSetAdds {
                 writing,
                 key,
                 Double.isInfinite(by.score())
-                        ? addition(writing, options, Map.of(by.member(), new Score(by.score())))
+                        ? addition(options, Map.of(by.member(), new Score(by.score())))
                         : new Operation.Increase(by.member(), by.score()),
                 () -> new Answer.Real(writing.read(key).score(by.member()).orElseThrow()));
     }
