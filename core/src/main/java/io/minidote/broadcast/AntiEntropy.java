@@ -1,9 +1,10 @@
 package io.minidote.broadcast;
 
-import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,12 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Anti-entropy: sends each peer what it lacks, and requests what this replica lacks.
 ///
@@ -122,8 +121,7 @@ public final class AntiEntropy {
         routes = new SiteRoutes(self, limits, peers, transit, waits);
         edges = routes.edges();
         puller = new Puller(self, peers, routes, transit, waits, out);
-        var silence = Durations.times(limits.helloEvery(), SiteRoutes.SILENT_AFTER);
-        detours = new Detours(peers, routes, silence);
+        detours = new Detours(peers, routes, limits);
     }
 
     public SiteRoutes routes() {
@@ -147,11 +145,12 @@ public final class AntiEntropy {
         var own = peer.feeds.get(self);
         return new PeerState(
                 peer.id,
-                peer.connected,
+                peer.contact.isConnected(),
                 peer.clock.orElse(VectorClock.EMPTY),
                 own == null ? 0 : own.inFlightBytes,
                 own == null ? 0 : own.unsent(persisted),
-                peer.reported.map(at -> Duration.between(at, now)));
+                Optional.ofNullable(peer.contact.reportedAt())
+                        .map(at -> Duration.between(at, now)));
     }
 
     /// The latest clock that a peer has reported; the empty one before its first report.
@@ -170,23 +169,20 @@ public final class AntiEntropy {
     }
 
     /// A message of a peer has arrived. The peer replaces an earlier replica of the same name.
-    public void heard(ReplicaId from) {
+    public void heard(Contact contact) {
+        var from = contact.replica();
         var known = peers.get(from);
         if (known == null) {
             peers.keySet().stream()
                     .filter(other -> other.name().equals(from.name()))
                     .toList()
                     .forEach(this::remove);
-            known = new PeerExchange(from);
+            known = new PeerExchange(contact);
             peers.put(from, known);
             subscribe(known, Collections.singleton(self));
             isCarrier |= edges.serves(from);
         }
-        if (!known.connected) {
-            known.connected = true;
-            known.connectedAt = now;
-        }
-        transit.heard(from.name());
+        known.contact = contact;
     }
 
     /// Ends the exchange with a replica that is forgotten or has a successor.
@@ -214,57 +210,10 @@ public final class AntiEntropy {
                 .orElse(VectorClock.EMPTY);
     }
 
-    /// The replicas that a peer hears, by its latest report.
-    public SortedSet<ReplicaId> heardBy(ReplicaId replica) {
-        var peer = peers.get(replica);
-        return peer == null ? Collections.emptySortedSet() : peer.hears;
-    }
-
     /// Whether a peer chooses its sources.
     public boolean hasRoutes(ReplicaId replica) {
         var peer = peers.get(replica);
         return peer != null && peer.hasRoutes;
-    }
-
-    public boolean isConnected(ReplicaId replica) {
-        var peer = peers.get(replica);
-        return peer != null && peer.connected;
-    }
-
-    /// Whether a replica is connected, and has reported within this time.
-    public boolean reaches(ReplicaId replica, Duration within) {
-        var peer = peers.get(replica);
-        return peer != null && reaches(peer, within);
-    }
-
-    /// All peers that this replica [#reaches], in their order. The caller may change the list.
-    public List<ReplicaId> reached(Duration within) {
-        var reached = new ArrayList<ReplicaId>(peers.size());
-        for (var peer : peers.values()) {
-            if (reaches(peer, within)) {
-                reached.add(peer.id);
-            }
-        }
-        return reached;
-    }
-
-    private boolean reaches(PeerExchange peer, Duration within) {
-        return peer.connected
-                && peer.reported.isPresent()
-                && peer.reported.get().plus(within).isAfter(now);
-    }
-
-    /// Counts the latest report of a connected peer as if it had arrived again.
-    ///
-    /// @return false if there is none
-    public boolean repeatReport(ReplicaId replica) {
-        var peer = peers.get(replica);
-        if (peer == null || !peer.connected || peer.reported.isEmpty()) {
-            return false;
-        }
-        peer.reported = Optional.of(now);
-        transit.heard(replica.name());
-        return true;
     }
 
     public void disconnected(String name) {
@@ -275,7 +224,7 @@ public final class AntiEntropy {
                 if (peer.feeds.values().removeIf(feed -> !feed.isSubscribed())) {
                     feeds = null;
                 }
-                peer.connected = false;
+
                 peer.taken = VectorClock.EMPTY;
                 peer.answers.clear();
                 if (peer.hasRoutes) {
@@ -360,7 +309,7 @@ public final class AntiEntropy {
 
     /// Opens or extends the feeds for the logged events that this hub passes on to a peer.
     private void carry(PeerExchange peer, VectorClock events) {
-        if (!peer.connected || peer.clock.isEmpty()) {
+        if (!peer.contact.isConnected() || peer.clock.isEmpty()) {
             return;
         }
         events.forEach((origin, counter) -> {
@@ -432,20 +381,16 @@ public final class AntiEntropy {
     /// Handles the reported clock of a peer.
     ///
     /// @param routing empty if the peer does not choose its sources
-    public void acknowledged(
-            ReplicaId from, PeerMessage.Delivered report, Optional<Routing> routing) {
+    public void acknowledged(ReplicaId from, VectorClock clock, Optional<Routing> routing) {
         var peer = peers.get(from);
         if (peer == null) {
             return;
         }
         var first = peer.clock.isEmpty();
-        if (!routes.reaches(from)) {
-            routes.reviewSoon();
-        }
-        peer.clock = Optional.of(peer.clock.orElse(VectorClock.EMPTY).join(report.clock()));
-        puller.reported(report.clock());
-        peer.hears = report.hears();
-        peer.reported = Optional.of(now);
+
+        peer.clock = Optional.of(peer.clock.orElse(VectorClock.EMPTY).join(clock));
+        puller.reported(clock);
+
         if (routing.isPresent() && !(peer.hasRoutes && peer.routing.equals(routing.get()))) {
             follow(peer, routing.get());
         } else if (routing.isEmpty() && peer.hasRoutes) {
@@ -601,7 +546,9 @@ public final class AntiEntropy {
             out.send(peer.id.name(), new PeerMessage.Pruned(fetch.origin(), wholeFrom));
         } else if (feed == null) {
             sendAnswer(peer, fetch.origin(), frames);
-        } else if (peer.connected && fetch.from() == feed.sent + 1 && !frames.isEmpty()) {
+        } else if (peer.contact.isConnected()
+                && fetch.from() == feed.sent + 1
+                && !frames.isEmpty()) {
             var due = frames.stream().takeWhile(frame -> frame.last() <= feed.limit).toList();
             due.forEach(frame -> feed.add(frame, transit.mark(), now));
             sendAll(feed, due, false);
@@ -633,7 +580,7 @@ public final class AntiEntropy {
         var peer = feed.peer;
         return feed.inFlight.isEmpty()
                 && !feed.fetching
-                && (!peer.connected
+                && (!peer.contact.isConnected()
                         || peer.clock.isEmpty()
                         || feed.sent >= available(feed.origin) && sentBounds.mayGive(peer.id));
     }
@@ -648,7 +595,7 @@ public final class AntiEntropy {
         isCarrier = edges.servesAny() || isCarrier && !logged.covers(taken);
         for (var feed : feeds()) {
             var peer = feed.peer;
-            if (peer.connected
+            if (peer.contact.isConnected()
                     && feed.sent > feed.acknowledged
                     && !now.isBefore(feed.progressed.plus(transit.patience(peer.id.name())))) {
                 transit.probe(peer.id.name());
@@ -660,7 +607,7 @@ public final class AntiEntropy {
 
     private void pump(PeerFeed feed) {
         var peer = feed.peer;
-        if (!peer.connected
+        if (!peer.contact.isConnected()
                 || peer.clock.isEmpty()
                 || feed.fetching
                 || !hasMore(feed)

@@ -1,6 +1,8 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -14,21 +16,23 @@ import java.util.TreeMap;
 /// [Puller] fetches its transactions from `b`.
 final class Detours {
 
+    /// The greetings for which a detour counts without a further transaction.
+    private static final int LASTS = 3;
+
     private record Detour(ReplicaId relay, Instant used) {}
 
     private final Map<ReplicaId, PeerExchange> peers;
     private final SiteRoutes routes;
 
-    /// The time for which a detour counts without a further transaction.
     private final Duration lifetime;
 
     /// By origin.
     private final Map<ReplicaId, Detour> detours = new TreeMap<>();
 
-    Detours(Map<ReplicaId, PeerExchange> peers, SiteRoutes routes, Duration lifetime) {
+    Detours(Map<ReplicaId, PeerExchange> peers, SiteRoutes routes, ExchangeLimits limits) {
         this.peers = peers;
         this.routes = routes;
-        this.lifetime = lifetime;
+        lifetime = Durations.times(limits.helloEvery(), LASTS);
     }
 
     /// New transactions of an origin have arrived from a peer.
@@ -60,7 +64,7 @@ final class Detours {
     private boolean isNeeded(ReplicaId origin, ReplicaId relay) {
         var peer = peers.get(relay);
         return peer != null
-                && peer.hears.contains(routes.sender(origin))
+                && peer.contact.hears().contains(routes.sender(origin))
                 && routes.workingSource(origin).isEmpty();
     }
 }

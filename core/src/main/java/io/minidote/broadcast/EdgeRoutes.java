@@ -52,11 +52,6 @@ public final class EdgeRoutes {
         return !isEdge && !edges.isEmpty();
     }
 
-    /// Whether one end of the link to a member is a hub, and the other an edge.
-    public boolean isUplink(ReplicaId member) {
-        return (isEdge ? hubs : edges).contains(member);
-    }
-
     /// Whether this replica is a hub, and `member` is an edge.
     boolean serves(ReplicaId member) {
         return !isEdge && edges.contains(member);
@@ -83,7 +78,9 @@ public final class EdgeRoutes {
         }
         for (var hub : hubs) {
             var peer = peers.get(hub);
-            if (peer != null && (isEdge || peer.hears.contains(origin)) && reaches.test(hub)) {
+            if (peer != null
+                    && (isEdge || peer.contact.hears().contains(origin))
+                    && reaches.test(hub)) {
                 return hub;
             }
         }
@@ -102,7 +99,7 @@ public final class EdgeRoutes {
     /// @param logged the last one in the log
     long carried(PeerExchange peer, ReplicaId origin, long logged) {
         if (edges.contains(peer.id)) {
-            var isDirect = edges.contains(origin) && peer.hears.contains(origin);
+            var isDirect = edges.contains(origin) && peer.contact.hears().contains(origin);
             return isDirect || origin.equals(peer.id) ? 0 : logged;
         }
         return hubs.contains(peer.id) ? Math.min(logged, received.get(origin)) : 0;

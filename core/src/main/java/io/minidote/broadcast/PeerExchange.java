@@ -2,14 +2,12 @@ package io.minidote.broadcast;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import java.time.Instant;
-import java.util.Collections;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 
 /// The state of [AntiEntropy] for one peer.
@@ -19,22 +17,15 @@ final class PeerExchange {
     record Answer(long last, long mark) {}
 
     final ReplicaId id;
-    boolean connected;
 
-    /// The time from which on it has been connected.
-    Instant connectedAt = Instant.MIN;
+    /// Its row in the table of peers.
+    Contact contact;
 
     /// The clock that it has reported. Nothing is sent to it before the first report.
     Optional<VectorClock> clock = Optional.empty();
 
     /// The events that it had taken in after the latest interruption; empty if it has not told.
     VectorClock taken = VectorClock.EMPTY;
-
-    /// The replicas that it hears, by its latest report.
-    SortedSet<ReplicaId> hears = Collections.emptySortedSet();
-
-    /// Arrival of its latest report.
-    Optional<Instant> reported = Optional.empty();
 
     /// Whether it chooses its sources. Otherwise it gets the transactions of this replica.
     boolean hasRoutes;
@@ -50,8 +41,9 @@ final class PeerExchange {
     /// The latest answers to its pulls, by origin.
     final Map<ReplicaId, Answer> answers = new HashMap<>(); // never iterated
 
-    PeerExchange(ReplicaId id) {
-        this.id = id;
+    PeerExchange(Contact contact) {
+        id = contact.replica();
+        this.contact = contact;
     }
 
     /// The number of events of `origin` that it has reported.

@@ -1,5 +1,7 @@
 package io.minidote.broadcast;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -234,7 +236,9 @@ public final class Puller {
         if (isOn && (pull == null || feeds(pull.from(), origin))) {
             peers.values().stream()
                     .filter(peer -> !feeds(peer.id, origin) && has(peer.id, origin, taken))
-                    .max(Comparator.comparing(peer -> peer.reported.orElse(Instant.MIN)))
+                    .max(
+                            Comparator.comparing(peer ->
+                                    requireNonNullElse(peer.contact.reportedAt(), Instant.MIN)))
                     .ifPresent(peer -> pullFrom(peer.id, origin, taken));
         }
     }
@@ -266,7 +270,7 @@ public final class Puller {
             return true;
         }
         var peer = source == null ? null : peers.get(source);
-        if (peer == null || !peer.connected) {
+        if (peer == null || !peer.contact.isConnected()) {
             return false;
         }
         if (!feeds(peer.id, origin)) {
@@ -294,7 +298,7 @@ public final class Puller {
     /// large messages may have other content.
     private boolean comesFromLeader(PeerExchange leader, Lack lack) {
         var name = leader.id.name();
-        return !isRecent(leader.id, leader.connectedAt)
+        return !isRecent(leader.id, leader.contact.connectedAt())
                 && (isRecent(leader.id, lack.since)
                         || transit.isArrivingInPieces(name)
                                 && isWithin(lack, leader.id, SiteRoutes.MOST_WAITS));
@@ -309,8 +313,8 @@ public final class Puller {
     /// has just returned hears it.
     private boolean mayBeConnecting(ReplicaId origin, PeerExchange peer) {
         return !peer.id.equals(origin)
-                && peer.hears.contains(origin)
-                && isRecent(peer.id, peer.connectedAt);
+                && peer.contact.hears().contains(origin)
+                && isRecent(peer.id, peer.contact.connectedAt());
     }
 
     private boolean isRecent(ReplicaId peer, Instant then) {
@@ -320,7 +324,7 @@ public final class Puller {
     /// Whether a peer is connected, and has events of `origin` that are missing here.
     private boolean has(ReplicaId from, ReplicaId origin, VectorClock taken) {
         var peer = peers.get(from);
-        return peer != null && peer.connected && peer.has(origin) > taken.get(origin);
+        return peer != null && peer.contact.isConnected() && peer.has(origin) > taken.get(origin);
     }
 
     private void pullFrom(ReplicaId from, ReplicaId origin, VectorClock taken) {

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// A route decides cost, never correctness: the [Puller] fetches the transactions that no source
 /// sends.
 public final class SiteRoutes {
-    /// A peer without a report for this number of greetings is not reachable.
-    static final int SILENT_AFTER = 3;
 
     /// Later members of a ranking wait no longer than this one.
     private static final int LAST_TURN = 4;
@@ -143,7 +141,7 @@ public final class SiteRoutes {
         this.now = now;
     }
 
-    void reviewSoon() {
+    public void reviewSoon() {
         nextReview = Instant.MIN;
     }
 
@@ -348,14 +346,9 @@ public final class SiteRoutes {
         return edges;
     }
 
-    /// Whether a peer is connected, and has lately sent a report or data.
-    public boolean reaches(ReplicaId member) {
+    boolean reaches(ReplicaId member) {
         var peer = peers.get(member);
-        return peer != null
-                && peer.connected
-                && peer.reported.isPresent()
-                && (!isOver(peer.reported.get(), Durations.times(limits.helloEvery(), SILENT_AFTER))
-                        || transit.isArriving(member.name()));
+        return peer != null && peer.contact.isReached();
     }
 
     /// The member at which the transactions of an origin begin: the origin, or the leader.
@@ -395,7 +388,8 @@ public final class SiteRoutes {
     }
 
     private boolean isHeardByAny(ReplicaId member) {
-        return peers.values().stream().anyMatch(it -> it.hears.contains(member) && reaches(it.id));
+        return peers.values().stream()
+                .anyMatch(it -> it.contact.hears().contains(member) && reaches(it.id));
     }
 
     /// Whether the transactions of an origin come through a neighbour.

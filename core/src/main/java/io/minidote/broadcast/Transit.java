@@ -1,12 +1,14 @@
 package io.minidote.broadcast;
 
 import io.minidote.base.Durations;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /// Tells late data from lost data, without an assumption about the speed of a link.
 ///
@@ -22,7 +24,7 @@ import java.util.function.BiConsumer;
 /// message at each break, and take half of a thin link.
 ///
 /// A link that reorders data can cause a needless repetition, but no loss.
-public final class Transit {
+public final class Transit implements Arrivals {
 
     /// The round trip extends a timeout by at most this number of usual intervals: it may have been
     /// measured behind a backlog.
@@ -49,7 +51,6 @@ public final class Transit {
         Optional<Duration> roundTrip = Optional.empty();
 
         Duration patience = retryAfter;
-        Instant heard = Instant.MIN;
 
         /// The latest arrival of new data, and of a piece of a large message.
         Instant data = Instant.MIN;
@@ -58,6 +59,10 @@ public final class Transit {
     }
 
     private final Duration retryAfter;
+
+    /// Gives the latest contact with a connected peer.
+    private final Function<String, Instant> lastContact;
+
     private final BiConsumer<String, PeerMessage> send;
 
     /// By the names of the peers.
@@ -69,7 +74,12 @@ public final class Transit {
     private Instant now = Instant.EPOCH;
 
     /// @param random keeps the numbers of probes apart from those before a restart
-    public Transit(long random, Duration retryAfter, BiConsumer<String, PeerMessage> send) {
+    public Transit(
+            long random,
+            Duration retryAfter,
+            Function<String, Instant> lastContact,
+            BiConsumer<String, PeerMessage> send) {
+        this.lastContact = lastContact;
         next = (random >>> 2) + 1;
         this.retryAfter = retryAfter;
         this.send = send;
@@ -178,10 +188,6 @@ public final class Transit {
 
     // --- at the receiver
 
-    void heard(String peer) {
-        line(peer).heard = now;
-    }
-
     /// A message with new data has arrived.
     public void arrived(String peer) {
         line(peer).data = now;
@@ -201,10 +207,10 @@ public final class Transit {
 
     /// Whether any message of the peer has arrived lately.
     public boolean isHeard(String peer) {
-        return isRecent(peer, line(peer).heard);
+        return isRecent(peer, lastContact.apply(peer));
     }
 
-    /// Whether new data of the peer have arrived lately, or a piece of them.
+    @Override
     public boolean isArriving(String peer) {
         return isRecent(peer, line(peer).data) || isArrivingInPieces(peer);
     }

@@ -43,9 +43,7 @@ final class AbsentEdges {
     }
 
     void step() {
-        if (!context.membership().hasEdges()
-                || context.settings.isEdge()
-                || context.time.steady().isBefore(nextLook)) {
+        if (!context.peers.servesEdges() || context.time.steady().isBefore(nextLook)) {
             return;
         }
         var passed = Duration.between(looked, context.time.steady());
@@ -62,11 +60,11 @@ final class AbsentEdges {
     }
 
     private boolean isCounting() {
-        var decision = context.removalDecision;
+
         return forgetAfter.isPositive()
-                && decision.isListening()
-                && decision.isLowestHeard(context.membership())
-                && decision.hearsMajority(context.membership());
+                && context.peers.isListening()
+                && context.peers.isLowestHub()
+                && context.peers.hearsMajority();
     }
 
     private EdgeAbsences read() {
@@ -75,7 +73,7 @@ final class AbsentEdges {
     }
 
     private void endAbsences(boolean isCounting) {
-        var hears = context.removalDecision.hears();
+        var hears = context.peers.heard();
         Predicate<ReplicaId> isOver =
                 edge -> hears.contains(edge) || isCounting && !context.membership().remains(edge);
         var absences = read();
@@ -108,7 +106,7 @@ final class AbsentEdges {
     private boolean isMissed(ReplicaId edge) {
         var membership = context.membership();
         return membership.remains(edge)
-                && !context.removalDecision.isAlive(edge)
+                && !context.peers.isAlive(edge)
                 && membership.siteOf(edge).stream().allMatch(it -> it.name().equals(edge.name()));
     }
 }

@@ -155,7 +155,7 @@ final class Accusations {
     }
 
     private boolean isReachable(ReplicaId member) {
-        return context.joinDecision.isComplete(member);
+        return context.peers.isComplete(member);
     }
 
     private boolean isOver(Instant since, int greetings) {

@@ -59,15 +59,14 @@ final class ChainReports {
     /// the partners and two changing neighbours get the marks, and those with a known fork. No
     /// marks cross the uplink of an edge.
     private SortedSet<ReplicaId> receivers() {
-        var routes = context.antiEntropy().routes();
-        var topology = routes.topology();
-        var receivers = new TreeSet<>(context.removalDecision.hears());
+        var topology = context.antiEntropy().routes().topology();
+        var receivers = new TreeSet<>(context.peers.heard());
         receivers.removeIf(it ->
                 topology.contains(it) && forks.getOrDefault(it, Collections.emptyMap()).isEmpty());
-        receivers.removeIf(routes.edges()::isUplink);
-        receivers.addAll(topology.partners(routes::reaches));
+        receivers.removeIf(context.peers::isUplink);
+        receivers.addAll(topology.partners(context.peers::reaches));
         var near = new ArrayList<>(topology.neighbours());
-        near.removeIf(it -> !routes.reaches(it));
+        near.removeIf(it -> !context.peers.reaches(it));
         Collections.rotate(near, (int) (rounds / WHOLE_EVERY));
         near.stream().limit(2).forEach(receivers::add);
         return receivers;

@@ -127,7 +127,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         }
         switch (message.withClocks(context.membership()::completed)) {
             case ComparisonMessage.Hold hold -> {
-                active = context.counts(from) ? now : active;
+                active = context.peers.counts(from) ? now : active;
                 participant.hold(from, hold, now);
             }
             case ComparisonMessage.Ask ask -> participant.ask(from, ask, now);
@@ -138,8 +138,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
                 }
             }
             case ComparisonMessage.Found(var findings) -> {
-                if (findings.time().compareTo(latestTime()) > 0
-                        && !context.membership().isEdge(from)) {
+                if (findings.time().compareTo(latestTime()) > 0 && !context.peers.isEdge(from)) {
                     var wasContradicted = contradicted().contains(context.self);
                     latest = Optional.of(findings);
                     mustConfirm |= !wasContradicted && contradicted().contains(context.self);
@@ -184,7 +183,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         var isWanted =
                 mustConfirm
                         ? served.isEmpty()
-                        : running == null && !context.settings.isEdge() && isDue(now);
+                        : running == null && !context.peers.isEdge() && isDue(now);
         if (isWanted && obstacle().isEmpty() && reachable().size() > 1) {
             begin(mustConfirm);
         }
@@ -277,7 +276,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     private void report(Predicate<String> names) {
-        if (context.settings.isEdge()) {
+        if (context.peers.isEdge()) {
             return;
         }
         latest.ifPresent(findings ->
@@ -288,7 +287,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     /// The other reachable hubs that give their state.
     SortedSet<ReplicaId> donors() {
-        var donors = new TreeSet<>(context.heardHubs());
+        var donors = new TreeSet<>(context.peers.heardHubs());
         donors.remove(context.self);
         donors.removeAll(contradicted());
         return donors;
@@ -323,9 +322,9 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     @Override
     public SortedSet<ReplicaId> reachable() {
-        return includesEdges || context.settings.isEdge()
-                ? context.heardMembers()
-                : context.heardHubs();
+        return includesEdges || context.peers.isEdge()
+                ? context.peers.heardMembers()
+                : context.peers.heardHubs();
     }
 
     @Override

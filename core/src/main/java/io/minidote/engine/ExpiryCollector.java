@@ -446,11 +446,11 @@ final class ExpiryCollector implements ExpiredKeys {
     /// At a hub, the group includes the edges of the other hubs, and their neighbours.
     private Optional<Stability.Island> island() {
         var membership = context.membership();
-        if (context.removalDecision.hearsAll(membership)) {
+        if (context.peers.hearsAll()) {
             return Optional.empty();
         }
-        var group = context.heardMembers();
-        if (membership.hasEdges() && !context.settings.isEdge()) {
+        var group = context.peers.heardMembers();
+        if (context.peers.servesEdges()) {
             group =
                     context.stability.extended(
                             group, it -> membership.isEdge(it) && membership.remains(it));
@@ -480,7 +480,7 @@ final class ExpiryCollector implements ExpiredKeys {
                     new Reached(
                             context.time.steady(), stability.time(), stability.stable(), island()));
         }
-        var turn = context.turn() + 1;
+        var turn = context.peers.turn() + 1;
         while (!coming.isEmpty()
                 && !context.time
                         .steady()

@@ -81,14 +81,14 @@ final class Expulsions {
         if (name.equals(context.self.name())) {
             return Optional.of(name + " is this node: ask another member to expel it");
         }
-        if (context.settings.isEdge()) {
+        if (context.peers.isEdge()) {
             return Optional.of("this node is an edge: ask a hub to expel " + name);
         }
         if (bans.admitted().contains(name)) {
             return Optional.of(name + " is listed in peer.admitted: remove it there first");
         }
         var all = context.membership().hubs();
-        var heard = context.heardHubs();
+        var heard = context.peers.heardHubs();
         return force || 2 * heard.size() > all.size()
                 ? Optional.empty()
                 : Optional.of(
@@ -102,7 +102,7 @@ final class Expulsions {
     /// Begins to forget the members with expelled names.
     void step() {
         read();
-        if (expelled.isEmpty() || context.settings.isEdge() || !context.may(Work.MAINTAIN)) {
+        if (expelled.isEmpty() || context.peers.isEdge() || !context.may(Work.MAINTAIN)) {
             return;
         }
         for (var member : context.membership().remaining()) {

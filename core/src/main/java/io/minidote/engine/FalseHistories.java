@@ -141,7 +141,7 @@ final class FalseHistories {
 
     /// Compares before the first report to a peer: the peer sends no data before that report.
     void greet(String name) {
-        context.joinDecision
+        context.peers
                 .replicaOf(name)
                 .or(() ->
                         context.membership().remaining().stream()
@@ -229,7 +229,7 @@ final class FalseHistories {
 
     private void tell(ReplicaId peer, Conflict conflict) {
         var membership = context.membership();
-        var isForEdge = membership.isOrWasEdge(peer) && !context.settings.isEdge();
+        var isForEdge = membership.isOrWasEdge(peer) && !context.peers.isEdge();
         if (!areRead() || context.life.hasEnded() || isForEdge && !speaksForHubs()) {
             return;
         }
@@ -249,8 +249,8 @@ final class FalseHistories {
         var membership = context.membership();
         return context.may(Work.MAINTAIN)
                 && accusations.isEmpty()
-                && context.removalDecision.hearsMajority(membership)
-                && context.heardHubs().stream()
+                && context.peers.hearsMajority()
+                && context.peers.heardHubs().stream()
                         .noneMatch(hub ->
                                 context.conflicts.contains(hub)
                                         || context.compares(hub) && !hub.equals(context.self));
@@ -272,7 +272,7 @@ final class FalseHistories {
         }
         return context.conflicts.contains(peer)
                 && count(peer, claim.at().replica(), claim.isMember())
-                && (context.settings.isEdge() || isOutvoted(claim.at().replica()));
+                && (context.peers.isEdge() || isOutvoted(claim.at().replica()));
     }
 
     /// A member's runs have shown that this replica is a copy.
@@ -289,7 +289,7 @@ final class FalseHistories {
 
     /// @return whether the peer has a vote
     private boolean count(ReplicaId peer, ReplicaId origin, boolean isMember) {
-        var isHub = context.joinDecision.isCompleteHub(peer);
+        var isHub = context.peers.isCompleteHub(peer);
         if (isHub) {
             votes.put(peer, new Vote(origin, isMember, context.time.steady()));
         }
@@ -319,7 +319,7 @@ final class FalseHistories {
     ///
     /// @param hasOtherHashes whether the hash chains of a peer differ from those here
     void tick(Predicate<ReplicaId> hasOtherHashes) {
-        var heard = context.removalDecision.hears();
+        var heard = context.peers.heard();
         compared.removeIf(peer ->
                 !heard.contains(peer)
                         || hasOtherHashes.test(peer) && !context.conflicts.contains(peer));
@@ -329,12 +329,11 @@ final class FalseHistories {
                         || each.getValue().proof() == Proof.CLAIM
                                 && hasLapsed(each.getValue().since()));
         context.conflicts.all().forEach(this::tell);
-        heard.stream().filter(context.antiEntropy()::isConnected).forEach(this::ask);
+        heard.stream().filter(context.peers::isConnected).forEach(this::ask);
     }
 
     private boolean isHeard(ReplicaId peer) {
-        return context.removalDecision.hears().contains(peer)
-                && !context.membership().isForgotten(peer);
+        return context.peers.heard().contains(peer) && !context.membership().isForgotten(peer);
     }
 
     private boolean hasLapsed(Instant at) {

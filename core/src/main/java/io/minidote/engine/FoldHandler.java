@@ -82,8 +82,8 @@ final class FoldHandler {
         var due = context.state.folds().due(context.membership(), context.stability.stable());
         if (due.isEmpty()
                 || !context.may(Work.MAINTAIN)
-                || context.settings.isEdge()
-                || context.turn() > 0) {
+                || context.peers.isEdge()
+                || context.peers.turn() > 0) {
             return;
         }
         for (var retired : due) {

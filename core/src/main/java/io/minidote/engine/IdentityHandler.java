@@ -1,7 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.LastWriterWinsRegister;
@@ -12,6 +11,7 @@ import io.minidote.membership.RunHistory;
 import io.minidote.membership.RunRecords;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,14 +46,14 @@ final class IdentityHandler {
         if (context.life.isComplete()) {
             var others = new TreeSet<>(context.membership().remaining());
             others.remove(context.self);
-            if (context.settings.isEdge()) {
+            if (context.peers.isEdge()) {
                 others.removeIf(
-                        member -> context.membership().isEdge(member) && !context.counts(member));
+                        member -> context.peers.isEdge(member) && !context.peers.counts(member));
             }
             context.identityCheck.stableAtStart(context.stability.stable().get(context.self));
             context.identityCheck.begin(
                     others,
-                    member -> context.settings.isEdge() || context.counts(member),
+                    member -> context.peers.isEdge() || context.peers.counts(member),
                     atMost,
                     context.time.steady());
         }
@@ -87,8 +87,7 @@ final class IdentityHandler {
     void tick() {
         var copy = context.identityCheck.copy().orElse(null);
         if (copy != null
-                && (context.uplink().isPresent()
-                        || context.joinDecision.hearsUnknownHub(context.membership()))) {
+                && (context.peers.uplink().isPresent() || context.peers.hearsUnknownHub())) {
             context.life.startOver(copy.why(), OptionalLong.of(copy.common()));
         }
         removeRecords();
@@ -193,21 +192,12 @@ final class IdentityHandler {
     /// @param common the number of own events that the member has, too
     private void fork(ReplicaId member, long common, String claim, String why) {
         context.identityCheck.unreachable(member);
-        if (mayBeEdge(member) && !context.settings.isEdge()) {
+        if (context.peers.mayBeEdge(member) && !context.peers.isEdge()) {
             overrule(member);
         } else if (histories.accusedBy(member)
                 || accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
             context.endCopy(why, OptionalLong.of(common));
         }
-    }
-
-    /// An edge that the other disk has admitted is no member here. Its greeting tells its role.
-    private boolean mayBeEdge(ReplicaId peer) {
-        var membership = context.membership();
-        return membership.contains(peer)
-                ? membership.isEdge(peer)
-                : membership.edges().keySet().stream().anyMatch(it -> it.name().equals(peer.name()))
-                        || context.joinDecision.roleOf(peer.name()).map(Role::isEdge).orElse(true);
     }
 
     /// A hub never starts over for an edge: no edge could admit it again. If a majority of the hubs
@@ -217,9 +207,9 @@ final class IdentityHandler {
         if (context.may(Work.MAINTAIN)
                 && membership.remains(edge)
                 && accusations.isEmpty()
-                && context.removalDecision.hasListened()
-                && context.removalDecision.hearsMajority(membership)
-                && context.heardHubs().stream()
+                && context.peers.hasListened()
+                && context.peers.hearsMajority()
+                && context.peers.heardHubs().stream()
                         .noneMatch(hub ->
                                 !hub.equals(context.self)
                                         && context.identityCheck.isUncompared(hub))

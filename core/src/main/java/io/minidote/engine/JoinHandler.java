@@ -1,17 +1,18 @@
 package io.minidote.engine;
 
-import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.JoinDecision;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Greeted;
 import io.minidote.engine.write.Writer;
 import io.minidote.life.Work;
-import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.transaction.Transaction;
+
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -124,23 +125,22 @@ final class JoinHandler {
 
     /// The clock of a new edge may have any date. With data, it would end lives too early.
     private boolean lacksTime() {
-        return context.settings.isEdge() && context.time.machines().floor().isEmpty();
+        return context.peers.isEdge() && context.time.machines().floor().isEmpty();
     }
 
     /// Handles the greeting of a peer: its name and progress.
-    void hello(Envelope envelope, PeerMessage.Hello hello) {
-        var from = envelope.from();
-        var news =
-                context.joinDecision.hello(
-                        envelope, hello, context.membership().cluster(), context.time.steady());
-        if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
-            context.antiEntropy().heard(from);
+    void hello(Greeted greeting, boolean isNews) {
+        var from = greeting.from();
+        var hello = greeting.hello();
+        context.joinDecision.greeted(greeting, context.membership().cluster());
+        if (greeting.cluster() != 0 && greeting.cluster() == context.cluster()) {
+            context.antiEntropy().heard(context.peers.exchanged(from));
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
                 context.identityCheck.passed(from, context.time.steady());
             }
         }
-        if (news) {
+        if (isNews) {
             peerReports.greet(from.name());
             nextStep = context.time.steady();
         }
@@ -150,7 +150,7 @@ final class JoinHandler {
     ///
     /// @param brings its clock
     void join(ReplicaId replica, VectorClock brings, Role role) {
-        if (context.settings.isEdge() || !context.may(Work.ADMIT)) {
+        if (context.peers.isEdge() || !context.may(Work.ADMIT)) {
             return;
         }
         if (role.isEdge()) {
@@ -226,8 +226,7 @@ final class JoinHandler {
     boolean mayServe(ReplicaId asker) {
         return !context.life.hasEnded()
                 && (context.life.isComplete()
-                        ? context.membership().contains(asker)
-                                || context.joinDecision.isComplete(asker)
+                        ? context.membership().contains(asker) || context.peers.isComplete(asker)
                         : context.life.phase() == Phase.JOINING);
     }
 }

@@ -52,7 +52,7 @@ final class LeaveHandler {
     void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
         var opponent =
                 context.conflicts.all().keySet().stream()
-                        .filter(context.joinDecision::isCompleteHub)
+                        .filter(context.peers::isCompleteHub)
                         .findFirst();
         if (opponent.isPresent() && !context.life.hasEnded() && !context.life.isLeaving()) {
             // That hub takes no update from here, so the successor reissues them.
@@ -161,8 +161,8 @@ final class LeaveHandler {
     /// The reachable member whose ticket is the first, if that is another one.
     private Optional<ReplicaId> earlierMember() {
         return ticket.flatMap(_ ->
-                        context.heardMembers().stream()
-                                .filter(context::counts)
+                        context.peers.heardMembers().stream()
+                                .filter(context.peers::counts)
                                 .flatMap(member -> ticketOf(member).stream())
                                 .min(LeaveTicket.ORDER))
                 .map(LeaveTicket::member)
@@ -218,7 +218,7 @@ final class LeaveHandler {
                         .filter(at ->
                                 isLate(leave) || context.time.steady().isAfter(at.plus(patience)))
                         .isPresent()
-                && context.heardHubs().stream()
+                && context.peers.heardHubs().stream()
                         .anyMatch(member ->
                                 context.antiEntropy().reported(member).covers(leave.needed));
     }

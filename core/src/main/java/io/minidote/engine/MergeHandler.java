@@ -3,13 +3,13 @@ package io.minidote.engine;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.RemovalDecision;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.MergeRefused;
 import io.minidote.execution.StateMerge;
 import io.minidote.life.Work;
-import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Input.FetchFailed.Cause;
@@ -18,6 +18,8 @@ import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transfer.StateRetries;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +27,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Merges the state of another replica, whose log no longer has the updates that are missing here,
 /// or whose updates don't fit one by one.

@@ -148,12 +148,7 @@ final class MergePause {
 
     /// The clients of a replica that is cut off have no other one.
     private boolean servesAlone() {
-        var hears = context.removalDecision.hears();
-        return context.may(Work.TAKE_REQUESTS)
-                && (context.settings.isEdge()
-                        ? hears.isEmpty()
-                        : context.membership().hubs().size() > 1
-                                && hears.stream().allMatch(context.membership()::isEdge));
+        return context.may(Work.TAKE_REQUESTS) && context.peers.isCutOff();
     }
 
     private MergePlan plan(SavedState own, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {

@@ -53,10 +53,9 @@ final class PauseTurns {
     }
 
     private List<ReplicaId> missing() {
-        return context.countedMembers().stream()
+        return context.peers.countedMembers().stream()
                 .filter(member ->
-                        context.connected.contains(member.name())
-                                && !agreed.contains(member.name()))
+                        context.peers.isConnected(member.name()) && !agreed.contains(member.name()))
                 .toList();
     }
 

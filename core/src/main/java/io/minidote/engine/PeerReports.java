@@ -8,13 +8,16 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.MachineClocks;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Uplinks;
 import io.minidote.engine.uplink.AdoptedStability;
 import io.minidote.engine.uplink.ForwardedReports;
-import io.minidote.engine.uplink.QuietLinks;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.Membership;
 import io.minidote.membership.RunHistory;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +29,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The reports that replicas exchange: name and progress, the updates they have, and which of these
 /// no open transaction reads beside. All of them are made from the published view.
@@ -48,11 +50,16 @@ final class PeerReports {
     final SiteReports sites;
     final RelayedReports relayed;
     final StoredReports stored;
-    final QuietLinks quiet;
+    final EdgeVisits visits;
+    private final Uplinks uplinks;
     final ForwardedReports forwarded;
     private final AdoptedStability adopted;
 
-    private Greeted greeted = new Greeted(Membership.NONE, List.of(), List.of());
+    private Dialled dialled = new Dialled(Membership.NONE, List.of(), List.of());
+
+    /// How far the time of day was ahead of the steady time in the latest round.
+    private @Nullable Duration dayAhead;
+
     private Instant nextHello = Instant.EPOCH;
     private Instant nextReport = Instant.EPOCH;
     private Instant nextLook = Instant.EPOCH;
@@ -83,25 +90,26 @@ final class PeerReports {
         this.clientRequests = clientRequests;
         this.reissueFloor = reissueFloor;
         this.removalHandler = removalHandler;
-        quiet = new QuietLinks(context);
+        visits = new EdgeVisits(context);
+        uplinks = context.peers.uplinks();
         forwarded = new ForwardedReports(context);
         adopted = new AdoptedStability(context);
-        sites = new SiteReports(context, faults.accusations, quiet);
-        relayed = new RelayedReports(context, quiet);
+        sites = new SiteReports(context, faults.accusations, uplinks);
+        relayed = new RelayedReports(context, visits);
         stored = new StoredReports(context);
     }
 
     void connected(String peer) {
-        context.connected.add(peer);
+        context.peers.opened(peer);
         histories.reset(peer);
-        quiet.reset(peer);
+
         sites.dropBase(peer);
         greet(peer);
     }
 
     void disconnected(String peer) {
-        context.connected.remove(peer);
-        quiet.reset(peer);
+        context.peers.closed(peer);
+
         endExchange(peer);
     }
 
@@ -114,7 +122,7 @@ final class PeerReports {
         context.transit.disconnected(peer);
         context.stateFetcher.disconnected(peer);
         context.antiEntropy().disconnected(peer);
-        context.joinDecision.forget(peer);
+        context.peers.lost(peer);
     }
 
     void countReceived(long bytes) {
@@ -126,7 +134,8 @@ final class PeerReports {
             var limits = context.settings.limits();
             nextHello = context.time.steady().plus(limits.helloEvery());
             nextReport = context.time.steady().plus(sites.interval());
-            quiet.repeatGreetings(this::endExchange);
+            uplinks.check(this::endExchange);
+            noteCorrection();
             greetAll();
             relayed.ask();
             forwarded.send();
@@ -135,15 +144,23 @@ final class PeerReports {
         sites.tellOverdue();
     }
 
+    private void noteCorrection() {
+        var ahead = Duration.between(context.time.steady(), context.time.ofDay());
+        if (dayAhead != null
+                && context.peers.servesEdges()
+                && MachineClocks.isFar(ahead.minus(dayAhead))) {
+            uplinks.timeCorrected();
+        }
+        dayAhead = ahead;
+    }
+
     /// Greets every replica that may need a message: connected ones, those that have sent a
     /// message, and the configured ones and members that the link may reach.
     void greetAll() {
-        var names = new TreeSet<>(context.connected);
-        names.addAll(context.joinDecision.heard(context.time.steady()));
-        names.addAll(quiet.peers());
-        var members = greetedMembers();
+        var names = context.peers.nodesInTouch();
+        var members = dialledMembers();
         names.addAll(members.neighbours());
-        if (!context.settings.isEdge() || quiet.peers().isEmpty()) {
+        if (!context.peers.isEdge() || !uplinks.isAnyInUse()) {
             names.addAll(context.settings.peers());
             names.addAll(members.hubs());
         }
@@ -155,25 +172,25 @@ final class PeerReports {
     /// The names of the members that this replica may dial, including leaving ones.
     ///
     /// @param neighbours the edges at the site of this edge
-    private record Greeted(Membership of, List<String> hubs, List<String> neighbours) {}
+    private record Dialled(Membership of, List<String> hubs, List<String> neighbours) {}
 
-    private Greeted greetedMembers() {
+    private Dialled dialledMembers() {
         var membership = context.published().membership();
-        if (greeted.of() != membership) {
-            greeted = new Greeted(membership, new ArrayList<>(), new ArrayList<>());
+        if (dialled.of() != membership) {
+            dialled = new Dialled(membership, new ArrayList<>(), new ArrayList<>());
             for (var member : membership.members()) {
                 if (!membership.isEdge(member)) {
-                    greeted.hubs().add(member.name());
+                    dialled.hubs().add(member.name());
                 } else if (context.settings.role().sharesSiteWith(membership.role(member))) {
-                    greeted.neighbours().add(member.name());
+                    dialled.neighbours().add(member.name());
                 }
             }
         }
-        return greeted;
+        return dialled;
     }
 
     private boolean maySkip(String peer, Round round) {
-        var channel = quiet.maySkip(peer) ? sites.channelTo(peer) : null;
+        var channel = uplinks.maySkip(peer) ? sites.channelTo(peer) : null;
         return channel != null && sites.isSettled(channel, round.stateFor(channel.peer));
     }
 
@@ -183,7 +200,7 @@ final class PeerReports {
         private @Nullable ReportState forEdges;
 
         ReportState stateFor(ReplicaId peer) {
-            return context.membership().isEdge(peer) ? forEdges() : forHubs();
+            return context.peers.isEdge(peer) ? forEdges() : forHubs();
         }
 
         private ReportState forHubs() {
@@ -192,7 +209,7 @@ final class PeerReports {
                         new ReportState(
                                 context.published().clock(),
                                 floor(),
-                                context.removalDecision.hears(),
+                                context.peers.heard(),
                                 contacts().map(Stability.Contacts::given));
             }
             return forHubs;
@@ -203,9 +220,9 @@ final class PeerReports {
         private ReportState forEdges() {
             if (forEdges == null) {
                 var whole = forHubs();
-                var isEdge = context.settings.isEdge();
+                var isEdge = context.peers.isEdge();
                 var hears = new TreeSet<>(whole.hears());
-                hears.removeIf(it -> !isEdge && !context.counts(it));
+                hears.removeIf(it -> !isEdge && !context.peers.counts(it));
                 forEdges =
                         new ReportState(
                                 whole.clock(),
@@ -228,7 +245,7 @@ final class PeerReports {
             introduce(peer);
         }
         reportTo(peer, round, true);
-        quiet.greeted(peer);
+        uplinks.greeted(peer);
     }
 
     private void introduce(String peer) {
@@ -257,16 +274,16 @@ final class PeerReports {
     private boolean isUnknownMember(String peer) {
         var membership = context.membership();
         return !membership.leaving().isEmpty()
-                && context.joinDecision
+                && context.peers
                         .replicaOf(peer)
                         .filter(it -> !membership.contains(it) && !membership.isForgotten(it))
-                        .filter(context.joinDecision::isComplete)
+                        .filter(context.peers::isComplete)
                         .isPresent();
     }
 
     /// Reports without the usual pause, because this replica is about to stop.
     void reportToAll() {
-        reportTo(context.connected);
+        reportTo(context.peers.connected());
     }
 
     void reportTo(Collection<String> peers) {
@@ -285,7 +302,7 @@ final class PeerReports {
 
     private Optional<ReplicaId> addressee(String peer) {
         return context.cluster() == 0
-                ? Optional.of(context.joinDecision.replicaOf(peer).orElse(context.self))
+                ? Optional.of(context.peers.replicaOf(peer).orElse(context.self))
                 : Optional.empty();
     }
 
@@ -327,7 +344,7 @@ final class PeerReports {
                 abridged(floor(), peer),
                 abridged(context.stability.stable(), peer),
                 context.published().time(),
-                context.removalDecision.hears());
+                context.peers.heard());
     }
 
     private VectorClock abridged(VectorClock clock, String peer) {
@@ -366,15 +383,15 @@ final class PeerReports {
     private Optional<Stability.Contacts> contacts() {
         var membership = context.membership();
         if (membership.members().isEmpty()
-                || !context.removalDecision.isListening()
-                || context.removalDecision.hearsAll(membership)) {
+                || !context.peers.isListening()
+                || context.peers.hearsAll()) {
             return Optional.empty();
         }
         return Optional.of(tellContacts());
     }
 
     private Stability.Contacts tellContacts() {
-        var heard = context.removalDecision.hears();
+        var heard = context.peers.heard();
         var time = context.published().time();
         context.sentBounds().told(heard, time);
         return new Stability.Contacts(time, heard, context.sentBounds().given(heard));
@@ -402,7 +419,7 @@ final class PeerReports {
             return true;
         }
         if (!context.time.steady().isBefore(asked.getOrDefault(replica, Instant.MIN))
-                && context.removalDecision.hears().contains(replica)) {
+                && context.peers.heard().contains(replica)) {
             asked.put(replica, context.time.steady().plus(context.settings.limits().retryAfter()));
             send(replica, HybridTime.ZERO, true);
         }
@@ -470,7 +487,7 @@ final class PeerReports {
             var partners = sites.partners();
             for (var peer : context.antiEntropy().peers()) {
                 var name = peer.replica().name();
-                if (!peer.connected() && context.settings.isEdge()) {
+                if (!peer.connected() && context.peers.isEdge()) {
                     continue; // an earlier uplink
                 }
                 var channel = sites.channelTo(name);
@@ -577,12 +594,15 @@ final class PeerReports {
                     from); // the member that let it in was cut off, unknown to all others
             return;
         }
-        context.removalDecision.told(from, report.hears(), membership);
+        if (!context.peers.reaches(from)) {
+            context.antiEntropy().routes().reviewSoon();
+        }
+        context.peers.reported(from, report.hears());
         context.meet(from, report.clock());
         context.sentBounds().reached(from, report.time());
-        context.antiEntropy().acknowledged(from, report, routing);
+        context.antiEntropy().acknowledged(from, report.clock(), routing);
         if (routing.isEmpty()) {
-            quiet.greetSoon(from.name());
+            uplinks.greetSoon(from.name());
         }
         if (context.membership().contains(from)) {
             context.stability.report(

@@ -45,8 +45,8 @@ final class PromptReports {
         var question = new PeerMessage.AskForReport(clock);
         context.antiEntropy()
                 .forEachReporting(peer -> {
-                    if (context.antiEntropy().isConnected(peer)
-                            && (context.settings.isEdge() || !context.membership().isEdge(peer))
+                    if (context.peers.isConnected(peer)
+                            && !context.peers.serves(peer)
                             && context.membership().contains(peer)) {
                         context.send(peer.name(), question);
                     }

@@ -8,6 +8,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.engine.context.RemovalDecision;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.engine.write.Writer;
@@ -15,7 +16,6 @@ import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.execution.ReissueDraft;
 import io.minidote.life.Work;
-import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReissueResult;
 import io.minidote.replica.ReissueResult.Remark;
@@ -27,6 +27,8 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import io.minidote.transaction.UnsentUpdate;
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -35,7 +37,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// Reissues updates of earlier replicas of this node, unless the cluster has them: from the earlier
 /// replica itself, or because they have been reissued before.

@@ -6,7 +6,8 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
-import io.minidote.engine.uplink.QuietLinks;
+import io.minidote.engine.peers.Silence;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,14 +27,12 @@ import java.util.TreeSet;
 /// Only hubs ask, and only about hubs. The reports of edges come by
 /// [io.minidote.engine.uplink.ForwardedReports].
 final class RelayedReports {
-    /// The number of greetings without a report after which peers are asked.
-    private static final int SILENT_AFTER = 2;
 
     /// The greetings between two questions to a peer about members that no peer hears.
     private static final int ASK_AGAIN_AFTER = 10;
 
     private final ReplicaContext context;
-    private final QuietLinks quiet;
+    private final EdgeVisits visits;
 
     /// The time of the latest answer about such members, for each peer that is reached since then.
     private final Map<ReplicaId, Instant> answered = new TreeMap<>();
@@ -43,35 +42,32 @@ final class RelayedReports {
 
     private int rounds;
 
-    RelayedReports(ReplicaContext context, QuietLinks quiet) {
-        this.quiet = quiet;
+    RelayedReports(ReplicaContext context, EdgeVisits visits) {
+        this.visits = visits;
         this.context = context;
-    }
-
-    /// The other remaining members whose own reports arrive.
-    static List<ReplicaId> reached(ReplicaContext context) {
-        var reached = context.antiEntropy().reached(context.time.greetings(SILENT_AFTER));
-        reached.removeIf(peer -> !context.membership().remains(peer));
-        return reached;
     }
 
     /// Asks the next of the peers that hear any silent member. That peer asks its own peers in the
     /// same way, so a report passes any number of members.
     void ask() {
-        if (context.membership().members().isEmpty() || context.settings.isEdge()) {
+        if (context.membership().members().isEmpty() || context.peers.isEdge()) {
             return;
         }
-        var exchange = context.antiEntropy();
+
         var silent = new TreeSet<>(context.membership().hubs());
-        var within = context.time.greetings(SILENT_AFTER);
-        var reached = silent.stream().filter(hub -> exchange.reaches(hub, within)).toList();
+
+        var reached =
+                silent.stream()
+                        .filter(hub -> context.peers.hasReported(hub, Silence.LATE))
+                        .toList();
         silent.remove(context.self);
         reached.forEach(silent::remove);
         rounds++;
-        if (context.removalDecision.hasListened()) {
+        if (context.peers.hasListened()) {
             askNext(
                     reached.stream()
-                            .filter(peer -> !Collections.disjoint(exchange.heardBy(peer), silent))
+                            .filter(peer ->
+                                    !Collections.disjoint(context.peers.heardBy(peer), silent))
                             .toList(),
                     silent);
         }
@@ -81,8 +77,8 @@ final class RelayedReports {
     /// The reports of members that no peer hears change rarely. So each peer is asked when it
     /// arrives, when these members change, and otherwise seldom.
     private void askForUnheard(List<ReplicaId> reached, SortedSet<ReplicaId> members) {
-        if (context.removalDecision.hasListened()) {
-            reached.forEach(peer -> members.removeAll(context.antiEntropy().heardBy(peer)));
+        if (context.peers.hasListened()) {
+            reached.forEach(peer -> members.removeAll(context.peers.heardBy(peer)));
         }
         members.addAll(context.membership().leaving().keySet());
         members.removeIf(context.membership()::isEdge);
@@ -111,12 +107,12 @@ final class RelayedReports {
     List<PeerState> peers() {
         var peers = new ArrayList<>(context.antiEntropy().peers());
         var membership = context.membership();
-        if (membership.hasEdges() && !context.settings.isEdge()) {
+        if (context.peers.servesEdges()) {
             var others = new TreeSet<>(membership.edges().keySet());
             peers.forEach(peer -> others.remove(peer.replica()));
             for (var edge : others) {
                 if (membership.remains(edge)) {
-                    var ago = quiet.contactAgo(edge);
+                    var ago = visits.contactAgo(edge);
                     peers.add(new PeerState(edge, false, VectorClock.EMPTY, 0, 0, ago));
                 }
             }

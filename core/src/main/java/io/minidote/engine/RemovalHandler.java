@@ -5,13 +5,14 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.RemovalDecision;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.life.Work;
-import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -134,7 +135,7 @@ final class RemovalHandler {
         while (context.may(Work.TAKE_DUTIES)) {
             var owed =
                     removalDecision
-                            .owed(context.membership(), context.delivered())
+                            .owed(context.membership(), context.delivered(), context.time.steady())
                             .or(this::retirement);
             if (owed.isEmpty() || writer.issue(owed.get()).isPresent()) {
                 break;
@@ -158,7 +159,7 @@ final class RemovalHandler {
                                 context.membership(),
                                 context.antiEntropy().peers(),
                                 peer ->
-                                        context.joinDecision.isComplete(peer)
+                                        context.peers.isComplete(peer)
                                                 && !context.conflicts.contains(peer));
         unknownSince = unknown.map(_ -> unknownSince.orElse(context.time.steady()));
         if (unknownSince.filter(this::isLongAgo).isPresent()) {
@@ -175,7 +176,7 @@ final class RemovalHandler {
             return Optional.empty();
         }
         var ready = membership.readyToRetire(context.stability::counted);
-        if (!removalDecision.isLowestHeard(membership)) {
+        if (!context.peers.isLowestHub()) {
             return Optional.empty();
         }
         ready.keySet().forEach(leaver -> readySince.putIfAbsent(leaver, context.time.steady()));
@@ -207,6 +208,7 @@ final class RemovalHandler {
             context.broadcast.drop(forgotten);
             // It may have been the only member with these transactions of a group.
             context.state.strong().origins().forEach(context.broadcast::drop);
+            context.peers.forgotten(forgotten);
             context.antiEntropy().remove(forgotten);
         }
     }
@@ -230,9 +232,7 @@ final class RemovalHandler {
         var bothSides =
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);
-        if (bothSides
-                && remaining.stream().anyMatch(mine::contains)
-                && !context.settings.isEdge()) {
+        if (bothSides && remaining.stream().anyMatch(mine::contains) && !context.peers.isEdge()) {
             // A member of both sides will tell one of them. This replica must not vouch for it
             // meanwhile. An edge may never call that member, and so compares the sides itself.
             accusations.note(envelope.from(), FORGOTTEN);
@@ -240,7 +240,7 @@ final class RemovalHandler {
         }
         // A hub accuses an edge that is its member only after it has compared the sides.
         if (!bothSides
-                || context.settings.isEdge() && named.contains(context.self)
+                || context.peers.isEdge() && named.contains(context.self)
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
@@ -276,7 +276,7 @@ final class RemovalHandler {
                                 hub -> membership.remains(hub) && reports.containsKey(hub));
                     }
                 });
-        if (!context.settings.isEdge()
+        if (!context.peers.isEdge()
                 && theirHubs.stream().allMatch(membership::isForgotten)
                 && RemovalDecision.givesWay(theirHubs, membership.hubs())) {
             tellForgotten(edge);
@@ -291,10 +291,10 @@ final class RemovalHandler {
                 phase == Phase.COMPLETE
                         && !context.membership().ended().contains(forgotten)
                         && !context.membership().isOrWasEdge(forgotten);
-        context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.time.steady());
+        context.peers.greetedForgotten(forgotten, isElsewhere);
         if (isElsewhere
                 && !context.life.hasEnded()
-                && isOutnumberedBy(context.joinDecision.elsewhere())) {
+                && isOutnumberedBy(context.peers.forgottenElsewhere())) {
             context.life.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));
@@ -307,7 +307,7 @@ final class RemovalHandler {
     private boolean isOutnumberedBy(int others) {
         return context.life.phase() == Phase.JOINING
                 && left().stream().map(ReplicaId::name).distinct().count() <= others
-                && left().stream().noneMatch(context.joinDecision::hears);
+                && left().stream().noneMatch(context.peers::greets);
     }
 
     /// The other hubs of this replica's side that have no successor, as far as it knows.
@@ -315,7 +315,7 @@ final class RemovalHandler {
         return context.published().membership().hubs().stream()
                 .filter(each ->
                         !each.name().equals(context.self.name())
-                                && !context.joinDecision.hasSuccessor(each))
+                                && !context.peers.hasSuccessor(each))
                 .toList();
     }
 

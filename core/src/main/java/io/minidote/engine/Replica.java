@@ -11,15 +11,16 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
+import io.minidote.engine.context.JoinDecision;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
+import io.minidote.engine.peers.Greeted;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
 import io.minidote.execution.StateAudit;
 import io.minidote.life.Permits;
 import io.minidote.life.Work;
-import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.membership.MembershipAudit;
 import io.minidote.replica.Action;
@@ -36,6 +37,7 @@ import io.minidote.state.SavedState;
 import io.minidote.state.StablePoint;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.ViewChanges;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -484,13 +486,13 @@ public final class Replica {
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
-                failover.connected(peer);
+                failover.connected();
                 comparisonHandler.connected(peer);
                 strongHandler.lost(peer);
             }
             case Input.Disconnected(var peer) -> {
                 peerReports.disconnected(peer);
-                failover.disconnected(peer);
+                failover.disconnected();
                 expiryCollector.beginSpan();
             }
             case Input.Lost(var peer) -> {
@@ -608,7 +610,7 @@ public final class Replica {
 
     /// The hub that this edge is connected to. It is empty at a hub.
     public Optional<ReplicaId> uplink() {
-        return context.uplink();
+        return context.peers.uplink();
     }
 
     /// Whether a client waits for reports of peers.
@@ -625,8 +627,9 @@ public final class Replica {
         context.pass(tick);
         context.identityCheck.tick(context.time.steady());
         identityHandler.announceRun(); // before any duty issues an event of this run
-        failover.tick();
-        context.removalDecision.pass(context.time.steady());
+        if (context.peers.pass(context.time.steady())) {
+            failover.paused();
+        }
         context.copies.tick();
         clientRequests.tick();
         acknowledgements.answerReady();
@@ -665,7 +668,7 @@ public final class Replica {
             comparisonHandler.received(from, message);
             return;
         }
-        context.removalDecision.heard(from);
+        context.peers.heard(from);
         if (envelope.message() instanceof PeerMessage.YouAreForgotten(var told, var remaining)) {
             if (told.equals(context.self)) {
                 removalHandler.forgottenBy(envelope, remaining);
@@ -683,12 +686,13 @@ public final class Replica {
             context.joinDecision.nearDonors.told(
                     sites, context.copies.rule().site(), context.time.steady());
         } else if (envelope.message() instanceof PeerMessage.Hello hello) {
-            joinHandler.hello(envelope, hello);
-            peerReports.quiet.heard(from);
+            var greeting = new Greeted(from, envelope.cluster(), hello);
+            joinHandler.hello(greeting, context.peers.greeted(greeting));
+            context.peers.answered(from);
             failover.received(from, hello);
         } else if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
-            context.antiEntropy().heard(from);
-            peerReports.quiet.heard(from);
+            context.antiEntropy().heard(context.peers.exchanged(from));
+            context.peers.answered(from);
             receive(from, envelope.message());
             failover.received(from, envelope.message());
         }
@@ -869,7 +873,7 @@ public final class Replica {
     /// An edge has no reports of distant members, but they all have its stable events.
     private VectorClock confirmedBy(ReplicaId member) {
         var counted = context.stability.counted(member);
-        return context.settings.isEdge() ? counted.join(context.stability.stable()) : counted;
+        return context.peers.isEdge() ? counted.join(context.stability.stable()) : counted;
     }
 
     /// The status after the latest step. [Input.Inspect] also waits until that is on disk.
@@ -929,6 +933,6 @@ public final class Replica {
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 context.copies.status(),
                 strongHandler.status(),
-                peerReports.quiet.status());
+                peerReports.visits.status());
     }
 }

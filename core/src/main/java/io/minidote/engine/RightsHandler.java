@@ -127,7 +127,7 @@ final class RightsHandler {
 
     /// The rights that a request to `holder` can bring. An uplink fetches those of the other hubs.
     private long available(BoundedCounter state, ReplicaId holder) {
-        if (!context.settings.isEdge() || context.membership().isEdge(holder)) {
+        if (!context.peers.isEdge() || context.peers.isEdge(holder)) {
             return state.spendable(holder);
         }
         var sum = 0L;
@@ -156,7 +156,7 @@ final class RightsHandler {
 
     /// The other reachable members.
     private SortedSet<ReplicaId> others() {
-        var others = new TreeSet<>(context.heardMembers());
+        var others = new TreeSet<>(context.peers.heardMembers());
         others.remove(context.self);
         return others;
     }
@@ -172,22 +172,20 @@ final class RightsHandler {
                 || state.lastGiven(from, context.self) > question.known()) {
             return;
         }
-        if (context.membership().isEdge(from)
-                && !context.settings.isEdge()
-                && state.spendable(context.self) < question.n()) {
+        if (context.peers.serves(from) && state.spendable(context.self) < question.n()) {
             context.rightsDemand.addForEdge(counter, question.n(), context.time.steady());
             return; // the edge asks again
         }
         var n =
                 share(
                         state.spendable(context.self),
-                        context.membership().isEdge(from)
+                        context.peers.isEdge(from)
                                 ? context.rightsDemand.ofClients(counter)
                                 : context.rightsDemand.at(counter),
                         question.n(),
                         from.compareTo(context.self) < 0);
         if (n > 0) {
-            if (context.membership().isEdge(from) && context.rightsDemand.ofClients(counter) == 0) {
+            if (context.peers.isEdge(from) && context.rightsDemand.ofClients(counter) == 0) {
                 context.rightsDemand.remove(counter);
             }
             writer.handOver(
@@ -225,7 +223,7 @@ final class RightsHandler {
         }
         var result = RightsSweep.Result.MORE;
         for (var i = 0; i < LEAVING_STEPS && result == RightsSweep.Result.MORE; i++) {
-            var hubs = new TreeSet<>(context.heardHubs());
+            var hubs = new TreeSet<>(context.peers.heardHubs());
             hubs.remove(context.self);
             result = departure.step(List.copyOf(hubs));
         }
@@ -242,14 +240,14 @@ final class RightsHandler {
         }
         if (ended.isEmpty()
                 || !writes()
-                || !context.removalDecision.hasListened()
+                || !context.peers.hasListened()
                 || context.time.steady().isBefore(nextLook)) {
             return;
         }
         if (inheritance == null || !inheritance.holders.equals(ended)) {
             inheritance = new RightsSweep(ended, context, writer);
         }
-        var result = inheritance.step(List.copyOf(context.heardHubs()));
+        var result = inheritance.step(List.copyOf(context.peers.heardHubs()));
         nextLook =
                 context.time
                         .steady()

@@ -82,7 +82,7 @@ final class RuleChanges {
     }
 
     private StrongStatus.Rule waiting(StrongRule rule) {
-        var obstacle = context.settings.isEdge() ? "a hub to add it" : "this node to serve writes";
+        var obstacle = context.peers.isEdge() ? "a hub to add it" : "this node to serve writes";
         if (isFull()) {
             obstacle = "room among the %d patterns of the cluster".formatted(Rules.MOST);
         }
@@ -116,7 +116,7 @@ final class RuleChanges {
         if (!context.may(Work.MAINTAIN)) {
             return context.loading();
         }
-        if (context.settings.isEdge()) { // the issuer may become the first voter
+        if (context.peers.isEdge()) { // the issuer may become the first voter
             return new Response.Refused(
                     "this node is an edge: add patterns of strong keys, and restart their group, at a hub");
         }

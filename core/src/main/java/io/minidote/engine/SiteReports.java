@@ -9,9 +9,11 @@ import io.minidote.broadcast.SiteTopology;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
-import io.minidote.engine.uplink.QuietLinks;
+import io.minidote.engine.peers.Uplinks;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The reports between members with sites. Each of them gets one with every greeting. A change goes
 /// at once only to the neighbours, the [partners][SiteTopology#partners], the sources of the new
@@ -37,7 +38,7 @@ final class SiteReports {
 
     private final ReplicaContext context;
     private final Accusations accusations;
-    private final QuietLinks quiet;
+    private final Uplinks uplinks;
 
     /// By the names of the peers.
     private final Map<String, ReportChannel> channels = new HashMap<>(); // its order has no effect
@@ -59,10 +60,10 @@ final class SiteReports {
     private Instant nextLook = Instant.MIN;
     private long opened;
 
-    SiteReports(ReplicaContext context, Accusations accusations, QuietLinks quiet) {
+    SiteReports(ReplicaContext context, Accusations accusations, Uplinks uplinks) {
         this.context = context;
         this.accusations = accusations;
-        this.quiet = quiet;
+        this.uplinks = uplinks;
     }
 
     private SiteRoutes routes() {
@@ -81,7 +82,7 @@ final class SiteReports {
         upgrade = next;
         membership = context.membership();
         site = configured;
-        var isEdge = context.settings.isEdge();
+        var isEdge = context.peers.isEdge();
         var hubs = membership.hubs();
         var own = siteOf(context.self, next.sites().byMember().getOrDefault(context.self, site));
         var peers = new TreeMap<ReplicaId, String>();
@@ -118,7 +119,7 @@ final class SiteReports {
     /// count all members.
     Duration interval() {
         var count =
-                context.settings.isEdge()
+                context.peers.isEdge()
                         ? membership.members().size()
                         : routes().topology().peers().size();
         return context.time.reports(1 + count / MEMBERS_PER_INTERVAL);
@@ -131,7 +132,7 @@ final class SiteReports {
         if (member == null || context.life.phase() != PeerMessage.Phase.COMPLETE) {
             return null;
         }
-        var peer = context.joinDecision.replicaOf(name).orElse(member);
+        var peer = context.peers.replicaOf(name).orElse(member);
         return receivers.contains(peer) ? channel(peer) : null;
     }
 
@@ -169,7 +170,7 @@ final class SiteReports {
     private boolean confirms(ReplicaId peer) {
         return !context.identityCheck.isUncompared(peer)
                 && accusations.isEmpty()
-                && quiet.allowsSilence(peer);
+                && uplinks.allowsSilence(peer);
     }
 
     /// Whether a greeting would tell a peer nothing new.
@@ -179,7 +180,7 @@ final class SiteReports {
     }
 
     List<ReplicaId> partners() {
-        return routes().topology().partners(routes()::reaches);
+        return routes().topology().partners(context.peers::reaches);
     }
 
     /// Whether a peer needs a new state before the next greeting.
@@ -192,10 +193,10 @@ final class SiteReports {
                 .anyMatch(it -> state.clock().get(it) > last.state().clock().get(it))) {
             return true;
         }
-        if (routes().edges().isUplink(peer)) { // the time alone waits for a greeting
-            return context.settings.isEdge() && !state.equals(last.state());
+        if (context.peers.isUplink(peer)) { // the time alone waits for a greeting
+            return context.peers.isEdge() && !state.equals(last.state());
         }
-        return (context.settings.isEdge()
+        return (context.peers.isEdge()
                         || routes().topology().isNeighbour(peer)
                         || partners.contains(peer)
                         || !channel.peerForwards())
@@ -221,7 +222,7 @@ final class SiteReports {
     /// False for the other end of an uplink that is not in use.
     private boolean mayReach(String name) {
         var member = members.get(name);
-        return member == null || !routes().edges().isUplink(member) || quiet.peers().contains(name);
+        return member == null || !context.peers.isUplink(member) || uplinks.isInUse(name);
     }
 
     /// Passes the first sign of a failed origin or entry on. Most neighbours have no partner, and
@@ -253,10 +254,7 @@ final class SiteReports {
     void tellSites(String name) {
         var sites = context.state.upgrade().sites().byMember();
         if (!sites.isEmpty()
-                && context.joinDecision
-                        .replicaOf(name)
-                        .filter(context.joinDecision::isComplete)
-                        .isEmpty()) {
+                && context.peers.replicaOf(name).filter(context.peers::isComplete).isEmpty()) {
             var remaining = new TreeMap<>(sites);
             remaining.keySet().retainAll(context.membership().hubs());
             context.send(name, new PeerMessage.Sites(remaining));

@@ -52,7 +52,7 @@ final class StoredReports {
 
     /// Runs once for each round of greetings.
     void greeted() {
-        var now = RelayedReports.reached(context);
+        var now = context.peers.reporting();
         if (!now.equals(reached)) {
             reached = now;
             pause = 1;

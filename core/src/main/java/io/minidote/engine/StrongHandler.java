@@ -412,7 +412,7 @@ final class StrongHandler implements Writer.StrongPath {
             it.step();
         }
         if (context.may(Work.SERVE)
-                && !context.settings.isEdge()
+                && !context.peers.isEdge()
                 && !context.time.steady().isBefore(nextPlan)
                 && context.published().strong().epoch().equals(context.state.strong().epoch())) {
             nextPlan = context.time.steady().plus(context.settings.limits().reportEvery());
@@ -430,8 +430,7 @@ final class StrongHandler implements Writer.StrongPath {
                                 .map(running ->
                                         running.plan(member ->
                                                 member.equals(context.self)
-                                                        || context.joinDecision.isComplete(
-                                                                member))));
+                                                        || context.peers.isComplete(member))));
         if (!next.equals(configured)) {
             configured = next;
             context.outbox.emit(next);
@@ -474,7 +473,7 @@ final class StrongHandler implements Writer.StrongPath {
     /// Whether the group may need this replica for a majority.
     boolean mayVote() {
         return participant != null
-                && !context.settings.isEdge()
+                && !context.peers.isEdge()
                 && (participant.status().voters().isEmpty()
                         || participant.status().isLearner()
                         || participant.status().votes(context.self));
@@ -489,7 +488,7 @@ final class StrongHandler implements Writer.StrongPath {
         return new StrongStatus(
                 Stream.concat(Rules.status(host).stream(), rules.waiting().stream()).toList(),
                 Optional.ofNullable(participant)
-                        .filter(_ -> !context.settings.isEdge())
+                        .filter(_ -> !context.peers.isEdge())
                         .map(Participant::status),
                 participant == null ? 0 : participant.reachable(),
                 open.size(),

@@ -39,12 +39,12 @@ final class TimeHandler {
 
     void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
         context.unconfirmedExpiries.heard(from, theirs);
-        if (context.settings.isEdge() && context.life.phase() == Phase.EMPTY) {
+        if (context.peers.isEdge() && context.life.phase() == Phase.EMPTY) {
             // A new edge knows no members. Only a hub answers its request to join with the time.
-            if (context.joinDecision.roleOf(from.name()).equals(Optional.of(Role.HUB))) {
+            if (context.peers.roleOf(from.name()).equals(Optional.of(Role.HUB))) {
                 context.time.machines().heard(from, theirs);
             }
-        } else if (context.membership().remains(from) && !context.membership().isEdge(from)) {
+        } else if (context.peers.isHub(from)) {
             context.time.machines().heard(from, theirs);
             if (!context.antiEntropy().reported(from).isEmpty()) {
                 context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
@@ -70,12 +70,11 @@ final class TimeHandler {
     /// all members have retired this replica. While one is absent, this one serves, and sends
     /// nothing.
     private void startOver(Instant wrongTime) {
-        if (context.settings.isEdge()
-                ? context.uplink().isPresent()
+        if (context.peers.isEdge()
+                ? context.peers.uplink().isPresent()
                 : context.membership().remaining().stream()
                         .allMatch(member ->
-                                member.equals(context.self)
-                                        || context.removalDecision.isAlive(member))) {
+                                member.equals(context.self) || context.peers.isAlive(member))) {
             context.life.startOver(
                     ("its clock showed %s too early, and it has overwritten keys that only looked"
                                     + " expired")

@@ -156,7 +156,7 @@ final class UpgradeHandler {
     void announceSite() {
         var site = context.copies.rule().site();
         if (!site.equals(context.state.upgrade().sites().of(context.self))
-                && !context.settings.isEdge()
+                && !context.peers.isEdge()
                 && context.may(Work.MAINTAIN)) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(AnnouncedSetting.SITE.announcement(context.self, before, site));

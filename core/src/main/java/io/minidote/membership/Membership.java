@@ -387,7 +387,7 @@ public record Membership(
     }
 
     /// Whether `member` has yet to report how much it has of a leaving member.
-    boolean owesCeasing(ReplicaId member) {
+    public boolean owesCeasing(ReplicaId member) {
         return leaving.keySet().stream().anyMatch(leaver -> owesCeasing(member, leaver));
     }
 
@@ -421,7 +421,7 @@ public record Membership(
     }
 
     /// Whether `member` has not reported on a leaving member, and its report would raise no cut.
-    boolean mayCeaseUnasked(ReplicaId member, VectorClock delivered) {
+    public boolean mayCeaseUnasked(ReplicaId member, VectorClock delivered) {
         return leaving.values().stream().anyMatch(ceased -> !ceased.containsKey(member))
                 && leaving.keySet().stream()
                         .allMatch(leaver -> delivered.get(leaver) <= mostReported(leaver));
@@ -499,7 +499,7 @@ public record Membership(
         return ready;
     }
 
-    NavigableMap<ReplicaId, Long> ceased(ReplicaId leaver) {
+    public NavigableMap<ReplicaId, Long> ceased(ReplicaId leaver) {
         return leaving.getOrDefault(leaver, Collections.emptyNavigableMap());
     }
 

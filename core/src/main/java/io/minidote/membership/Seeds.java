@@ -20,7 +20,7 @@ public record Seeds(String where, int expect) {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return where.isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Silence;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
@@ -22,6 +23,8 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,12 +32,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// The replica, as the classes of this package use it.
 public final class Host {
-    /// A member counts as unreachable when it has missed this number of greetings.
-    private static final int SILENT = 3;
 
     /// The copies of a smaller call fit the spare heap.
     private static final int LARGE_CALL = 4 << 20;
@@ -77,9 +77,9 @@ public final class Host {
         return context.state;
     }
 
-    /// See [ReplicaContext#memberList].
+    /// See [io.minidote.engine.peers.Roles#memberList].
     List<ReplicaId> members() {
-        return context.memberList();
+        return context.peers.memberList();
     }
 
     VectorClock delivered() {
@@ -207,15 +207,12 @@ public final class Host {
     /// Whether a member is this replica, or is connected and has reported recently.
     boolean reaches(ReplicaId member) {
         return member.equals(context.self)
-                || context.antiEntropy()
-                        .reaches(
-                                member,
-                                Durations.times(context.settings.limits().helloEvery(), SILENT));
+                || context.peers.hasReported(member, Silence.UNREACHABLE);
     }
 
     /// The hub that this edge is connected to.
     Optional<ReplicaId> uplink() {
-        return context.uplink();
+        return context.peers.uplink();
     }
 
     /// The events that another member has reported to be on its disk.

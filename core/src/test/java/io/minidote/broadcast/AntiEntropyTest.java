@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.peers.Peers;
+import io.minidote.membership.Membership;
+import org.junit.jupiter.api.Test;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +17,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
 class AntiEntropyTest {
 
@@ -48,8 +51,18 @@ class AntiEntropyTest {
             new Transit(
                     7,
                     LIMITS.retryAfter(),
+                    this::lastContact,
                     (_, probe) -> probes.add(((PeerMessage.Probe) probe).number()));
+    private final Peers peers = new Peers(SELF, Role.HUB, LIMITS, () -> Membership.NONE, transit);
     private final AntiEntropy antiEntropy = exchange(LIMITS);
+
+    private Instant lastContact(String name) {
+        return peers.lastExchange(name);
+    }
+
+    private void hear(ReplicaId from) {
+        antiEntropy.heard(peers.exchanged(from));
+    }
 
     private AntiEntropy exchange(ExchangeLimits limits) {
         return new AntiEntropy(
@@ -104,20 +117,13 @@ class AntiEntropyTest {
     }
 
     private void acknowledge(ReplicaId from, VectorClock clock) {
-        acknowledge(antiEntropy, from, clock);
+        acknowledge(from, clock, Collections.emptySortedSet());
     }
 
-    private static void acknowledge(AntiEntropy antiEntropy, ReplicaId from, VectorClock clock) {
-        antiEntropy.heard(from);
-        antiEntropy.acknowledged(
-                from,
-                new PeerMessage.Delivered(
-                        clock,
-                        clock,
-                        VectorClock.EMPTY,
-                        HybridTime.ZERO,
-                        Collections.emptySortedSet()),
-                Optional.empty());
+    private void acknowledge(ReplicaId from, VectorClock clock, SortedSet<ReplicaId> hears) {
+        hear(from);
+        peers.reported(from, hears);
+        antiEntropy.acknowledged(from, clock, Optional.empty());
     }
 
     private static VectorClock clock(long self, long other) {
@@ -126,6 +132,7 @@ class AntiEntropyTest {
 
     private void tick(long millis, VectorClock taken) {
         transit.tick(START.plusMillis(millis));
+        peers.pass(START.plusMillis(millis));
         antiEntropy.tick(START.plusMillis(millis), taken, true);
     }
 
@@ -135,7 +142,7 @@ class AntiEntropyTest {
 
     @Test
     void nothingIsSentBeforeAPeerHasSaidWhatItHas() {
-        antiEntropy.heard(PEER);
+        hear(PEER);
         own(1, 2);
         assertThat(out).isEmpty();
         acknowledge(PEER, clock(1, 0));
@@ -199,6 +206,7 @@ class AntiEntropyTest {
         antiEntropy.interrupted(PEER.name());
         transit.disconnected(PEER.name());
         antiEntropy.disconnected(PEER.name());
+        peers.lost(PEER.name());
         out.clear();
         acknowledge(PEER, clock(0, 0));
     }
@@ -387,7 +395,7 @@ class AntiEntropyTest {
     @Test
     void nothingIsPulledWhileBytesOfTheOriginArrive() {
         tick(0, clock(0, 0));
-        antiEntropy.heard(OTHER);
+        hear(OTHER);
         acknowledge(PEER, clock(0, 9));
         for (var millis = 0; millis <= 80_000; millis += 500) {
             tick(millis, clock(0, 4));
@@ -401,7 +409,7 @@ class AntiEntropyTest {
     @Test
     void transactionsOfTheGroupArePulledOnlyIfItsLeaderDoesNotSendThem() {
         tick(0, clock(0, 0));
-        antiEntropy.heard(PEER);
+        hear(PEER);
         antiEntropy.routes().led(new SiteRoutes.Group(OTHER, PEER, PEER::equals));
         tick(5_000, clock(0, 0));
         acknowledge(PEER, clock(0, 9));
@@ -430,16 +438,7 @@ class AntiEntropyTest {
     @Test
     void afterAnOutageTheOriginIsGivenTimeToConnect() {
         tick(0, clock(0, 0));
-        antiEntropy.heard(PEER);
-        antiEntropy.acknowledged(
-                PEER,
-                new PeerMessage.Delivered(
-                        clock(0, 9),
-                        clock(0, 9),
-                        VectorClock.EMPTY,
-                        HybridTime.ZERO,
-                        new TreeSet<>(List.of(OTHER))),
-                Optional.empty());
+        acknowledge(PEER, clock(0, 9), new TreeSet<>(List.of(OTHER)));
         tick(900, clock(0, 4));
         assertThat(out).isEmpty();
         tick(1_000, clock(0, 4));
@@ -484,7 +483,7 @@ class AntiEntropyTest {
     @Test
     void aConnectedOriginIsGivenTimeToBringIt() {
         tick(0, clock(0, 0));
-        antiEntropy.heard(OTHER);
+        hear(OTHER);
         acknowledge(PEER, clock(0, 9));
         tick(10, clock(0, 4));
         assertThat(out).isEmpty();
@@ -547,7 +546,7 @@ class AntiEntropyTest {
 
     @Test
     void aPeerPullsOnlySoManyOriginsAtATime() {
-        antiEntropy.heard(PEER);
+        hear(PEER);
         for (var i = 0; i < 10; i++) {
             antiEntropy.pulled(PEER, new PeerMessage.Pull(new ReplicaId("origin", i), 1));
         }
@@ -556,7 +555,7 @@ class AntiEntropyTest {
 
     @Test
     void aPeerThatPullsTwiceIsServedOnce() {
-        antiEntropy.heard(PEER);
+        hear(PEER);
         antiEntropy.pulled(PEER, new PeerMessage.Pull(OTHER, 5));
         antiEntropy.pulled(PEER, new PeerMessage.Pull(OTHER, 5));
         assertThat(fetches).hasSize(1);
@@ -567,7 +566,7 @@ class AntiEntropyTest {
     @Test
     void aNameOnAFreshDiskTakesThePlaceOfItsEarlierReplica() {
         acknowledge(PEER, clock(0, 0));
-        antiEntropy.heard(new ReplicaId("peer", 99));
+        hear(new ReplicaId("peer", 99));
         assertThat(antiEntropy.peers())
                 .extracting(peer -> peer.replica().incarnation())
                 .containsExactly(99L);

@@ -3,22 +3,26 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.RemovalDecision;
+import io.minidote.engine.peers.NoArrivals;
+import io.minidote.engine.peers.Peers;
 import io.minidote.membership.Member;
-import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
-import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 
 /// Members that are gone for good are forgotten, while others write and join.
 class RemovalDecisionTest extends RemovalScenario {
@@ -342,17 +346,22 @@ class RemovalDecisionTest extends RemovalScenario {
 
     @Test
     void aLateReportOfTheDeadReplicaDoesNotKeepItsSuccessorOut() {
-        var decision = new RemovalDecision(new ReplicaId("a", 1), Duration.ofSeconds(5));
+
         var members = membership(Cluster.running("a", "b", "c").machine("a"));
+        var self = new ReplicaId("a", 1);
+        var peers =
+                new Peers(
+                        self, Role.HUB, ExchangeLimits.DEFAULT, () -> members, NoArrivals.INSTANCE);
+        var decision = new RemovalDecision(self, ExchangeLimits.DEFAULT, peers);
         var other = new ReplicaId("b", 2);
         var second = new ReplicaId("c", 99);
-        decision.pass(Instant.EPOCH);
-        decision.heard(second);
-        decision.heard(other);
+        peers.pass(Instant.EPOCH);
+        peers.heard(second);
+        peers.heard(other);
         var isKeptOut = new ArrayList<Boolean>();
         for (var reported : List.of(C, second, C, second)) {
-            decision.pass(Instant.ofEpochSecond(1L + isKeptOut.size()));
-            decision.told(other, new TreeSet<>(List.of(reported)), members);
+            peers.pass(Instant.ofEpochSecond(1L + isKeptOut.size()));
+            peers.reported(other, new TreeSet<>(List.of(reported)));
             isKeptOut.add(
                     decision.keepsOut(second, VectorClock.EMPTY, members, VectorClock.EMPTY)
                             .isPresent());

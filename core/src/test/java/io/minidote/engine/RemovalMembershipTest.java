@@ -10,13 +10,14 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.engine.context.RemovalDecision;
 import io.minidote.membership.Membership;
-import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
 /// What the membership itself remembers of removed members.
 class RemovalMembershipTest extends RemovalScenario {

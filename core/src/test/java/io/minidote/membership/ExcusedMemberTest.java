@@ -2,16 +2,21 @@ package io.minidote.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.RemovalDecision;
+import io.minidote.engine.peers.NoArrivals;
+import io.minidote.engine.peers.Peers;
 import io.minidote.transaction.Transaction;
-import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
 import java.time.Instant;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 
 /// The member a forgets f, and both admit d. Then d admits e before it knows its admission by f. So
 /// e counts as excused at e, but not at a.
@@ -26,7 +31,16 @@ class ExcusedMemberTest {
             Membership.NONE.founded(1, A).joined(F, A).forgotten(F).ceased(A, SEVEN).joined(D, A);
     private final Membership atA = before.joined(D, F).joined(E, D).ceased(D, SEVEN);
     private final Membership atE = before.joined(E, D).joined(D, F).ceased(D, SEVEN);
-    private final RemovalDecision decision = new RemovalDecision(E, Duration.ofSeconds(3));
+    private final RemovalDecision decision =
+            new RemovalDecision(
+                    E,
+                    ExchangeLimits.DEFAULT,
+                    new Peers(
+                            E,
+                            Role.HUB,
+                            ExchangeLimits.DEFAULT,
+                            () -> Membership.NONE,
+                            NoArrivals.INSTANCE));
 
     @Test
     void itReportsOnceIfTheForgettingDoesNotEnd() {
@@ -46,7 +60,8 @@ class ExcusedMemberTest {
     }
 
     private Optional<Transaction> owed(int second, Membership membership, long delivered) {
-        decision.pass(Instant.ofEpochSecond(second));
-        return decision.owed(membership, VectorClock.EMPTY.with(F, delivered));
+
+        return decision.owed(
+                membership, VectorClock.EMPTY.with(F, delivered), Instant.ofEpochSecond(second));
     }
 }

@@ -2,7 +2,10 @@ package io.minidote.engine.context;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.peers.Presence;
 import io.minidote.replica.ClockComparison;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -12,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Derives the cluster's time of day from the clocks of the members' machines.
 ///
@@ -34,9 +36,6 @@ public final class MachineClocks {
 
     /// The largest difference that the network may explain: such clocks count as equal.
     public static final Duration CLOSE = Duration.ofSeconds(1);
-
-    /// Time without a report after which a peer is silent.
-    private static final Duration SILENT_AFTER = Duration.ofSeconds(5);
 
     private static final Duration SEARCH_EVERY = Duration.ofMillis(500);
 
@@ -108,7 +107,7 @@ public final class MachineClocks {
 
     /// @param clock the time of day as this machine has it
     /// @param steadyTime a time that never jumps
-    void tick(Instant clock, Instant steadyTime) {
+    void tick(Instant clock, Instant steadyTime, Presence presence) {
         if (steadyTime.isAfter(this.steadyTime.plus(FROZEN))) {
             nextSearch = steadyTime.plus(FROZEN);
         }
@@ -117,8 +116,11 @@ public final class MachineClocks {
         var own = own();
         if (!steadyTime.isBefore(nextSearch)) {
             nextSearch = steadyTime.plus(SEARCH_EVERY);
-            var since = steadyTime.minus(SILENT_AFTER);
-            peers.values().forEach(peer -> peer.checkSilence(since, own));
+            peers.forEach((peer, its) -> {
+                if (!presence.hears(peer)) {
+                    its.absent(own);
+                }
+            });
             isVoteDue = true;
         }
         if (isVoteDue || isFar(own.minus(voted))) {

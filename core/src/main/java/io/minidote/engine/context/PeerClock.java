@@ -35,10 +35,10 @@ final class PeerClock {
     private boolean isConfirmed;
     private @Nullable Late late;
 
-    /// The arrival of the report that gave [#ahead], and of the latest report.
+    /// The arrival of the report that gave [#ahead].
     private Instant bestAt = Instant.MIN;
 
-    private Instant heardAt = Instant.MIN;
+    /// Whether the estimate is from before an absence.
     private boolean isSilent;
 
     /// The time that the peer had from a majority at its latest report.
@@ -73,7 +73,7 @@ final class PeerClock {
             sharedAt = own;
         }
         this.agreed = agreed;
-        heardAt = now;
+
         isSilent = false;
     }
 
@@ -90,13 +90,13 @@ final class PeerClock {
         return !now.isBefore(late.since().plus(CONFIRM_FOR));
     }
 
-    /// Notices that no report has come since this time.
+    /// The peer is absent.
     ///
     /// A silent clock keeps its estimate, unless it had agreed with this machine's clock and was
     /// then set ahead. That setting stops counting, because it may have been corrected. This
     /// machine's clock must have stayed within `clock.max-drift` since they agreed.
-    void checkSilence(Instant since, Duration own) {
-        if (isSilent || !heardAt.isBefore(since)) {
+    void absent(Duration own) {
+        if (isSilent) {
             return;
         }
         isSilent = true;

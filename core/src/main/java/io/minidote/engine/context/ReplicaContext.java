@@ -2,7 +2,6 @@ package io.minidote.engine.context;
 
 import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
-import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.CausalBroadcast;
@@ -24,14 +23,13 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
+import io.minidote.engine.peers.Peers;
 import io.minidote.execution.ChangeListener;
 import io.minidote.execution.WorkingState;
 import io.minidote.life.Life;
 import io.minidote.life.Work;
-import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
-import io.minidote.membership.RemovalDecision;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.RunRecords;
 import io.minidote.replica.Action;
@@ -52,12 +50,10 @@ import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
-import java.util.Collections;
-import java.util.List;
+
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -76,6 +72,7 @@ public final class ReplicaContext {
     public final DirectDependencies directDependencies;
     public final ReplicaTime time;
     public final Life life;
+    public final Peers peers;
     private final LifeFacts lifeFacts = new LifeFacts(this);
     public final Outbox outbox;
     public final JoinDecision joinDecision;
@@ -86,9 +83,6 @@ public final class ReplicaContext {
     public final RightsDemand rightsDemand;
     public final WriteCopies copies = new WriteCopies(this);
     public final Transit transit;
-
-    /// The names of the peers that the link reports as connected.
-    public final SortedSet<String> connected = new TreeSet<>();
 
     public final Donor donor;
     public final StateFetcher stateFetcher;
@@ -113,10 +107,6 @@ public final class ReplicaContext {
     public boolean changed;
 
     private long changedElements;
-
-    private Membership listed = Membership.NONE;
-    private List<ReplicaId> memberList = List.of();
-    private SortedSet<ReplicaId> countedMembers = Collections.emptySortedSet();
 
     /// Whether an interactive transaction is open or about to begin. Its updates will be concurrent
     /// with those that its view lacks.
@@ -159,21 +149,20 @@ public final class ReplicaContext {
         time = new ReplicaTime(self.name(), settings, saved.time());
         outbox = new Outbox(saved.appends(), saved.view());
         outbox.chains.merge(saved.view().clock(), saved.chains());
-        var silentAfter = Durations.times(settings.limits().helloEvery(), 5);
-        joinDecision =
-                new JoinDecision(
-                        self,
-                        settings.role(),
-                        settings.seeds(),
-                        settings.startedOver(),
-                        settings.peers(),
-                        silentAfter);
-        removalDecision = new RemovalDecision(self, silentAfter);
+        transit =
+                new Transit(
+                        settings.freshCluster(),
+                        settings.limits().retryAfter(),
+                        this::lastExchange,
+                        this::send);
+        peers = new Peers(self, settings.role(), settings.limits(), this::membership, transit);
+        joinDecision = new JoinDecision(self, settings, peers);
+        removalDecision = new RemovalDecision(self, settings.limits(), peers);
         watches = new Watches(settings.watches(), settings.freshCluster(), saved.view().clock());
         keyChangeFeed = new KeyChangeFeed(state, this::followExpiry, settings.expiring().perStep());
         blockedUpdates = new BlockedUpdates(settings.expectingRequests());
         rightsDemand = new RightsDemand(settings.limits().retryAfter());
-        transit = new Transit(settings.freshCluster(), settings.limits().retryAfter(), this::send);
+
         donor = new Donor(settings.freshCluster(), settings.limits(), transit, new PeerOutput());
         stateFetcher =
                 new StateFetcher(
@@ -200,6 +189,10 @@ public final class ReplicaContext {
         } catch (RuntimeException | StackOverflowError thrown) {
             return new Decoded.Malformed<>(0, "a transaction", thrown.toString());
         }
+    }
+
+    private Instant lastExchange(String name) {
+        return peers.lastExchange(name);
     }
 
     public boolean hasBegun() {
@@ -295,66 +288,10 @@ public final class ReplicaContext {
         return state.membership();
     }
 
-    /// All members. The result is the same list until they change, so each step compares it
-    /// cheaply.
-    public List<ReplicaId> memberList() {
-        followMembers();
-        return memberList;
-    }
-
-    private void followMembers() {
-        if (listed != membership()) {
-            listed = membership();
-            memberList = List.copyOf(listed.members());
-            countedMembers = listed.countedBy(self);
-        }
-    }
-
-    /// The remaining members that are heard, including this replica.
-    public SortedSet<ReplicaId> heardMembers() {
-        return removalDecision.heard(membership());
-    }
-
-    /// The number of members that come before this one for work that one member does for all. The
-    /// heard hubs are first, in the order of their names. An edge that hears any hub waits for all.
-    public int turn() {
-        var turn = settings.isEdge() && !heardHubs().isEmpty() ? membership().hubs().size() : 0;
-        var heard = heardMembers();
-        for (var member : countedMembers()) {
-            if (member.compareTo(self) < 0 && heard.contains(member)) {
-                turn++;
-            }
-        }
-        return turn;
-    }
-
-    /// The hubs among them.
-    public SortedSet<ReplicaId> heardHubs() {
-        return removalDecision.heardHubs(membership());
-    }
-
-    /// See [Membership#counts].
-    public boolean counts(ReplicaId member) {
-        return membership().counts(self, member);
-    }
-
-    /// The remaining members that this replica [#counts], including itself.
-    public SortedSet<ReplicaId> countedMembers() {
-        followMembers();
-        return countedMembers;
-    }
-
-    /// The hub that this edge is connected to. It is empty at a hub.
-    public Optional<ReplicaId> uplink() {
-        return settings.isEdge()
-                ? membership().hubs().stream().filter(antiEntropy().routes()::reaches).findFirst()
-                : Optional.empty();
-    }
-
     /// The events that are stable if only the hubs count.
     public VectorClock stableAmongHubs() {
         var membership = membership();
-        if (!membership.hasEdges() || settings.isEdge()) {
+        if (!peers.servesEdges()) {
             return stability.stable();
         }
         var leaving =
@@ -424,7 +361,7 @@ public final class ReplicaContext {
     // --- time
 
     public void pass(Input.Tick tick) {
-        time.pass(tick, state, broadcast);
+        time.pass(tick, state, broadcast, peers);
         transit.tick(time.steady());
         stability.ignoreTimesAfter(time.hybrid().horizon());
         outbox.timeMarker.tick(time.ofDay(), time.steady());
@@ -509,7 +446,7 @@ public final class ReplicaContext {
                 || compares(peer)
                         && (!identityCheck.isPassed()
                                 || antiEntropy().reported(peer).get(self) > 0
-                                        && !joinDecision.isJoining(peer));
+                                        && !peers.isJoining(peer));
     }
 
     /// This replica's own runs.
@@ -562,8 +499,8 @@ public final class ReplicaContext {
         if (identityCheck.copy().isPresent()
                 || settings.isEdge()
                         && life.isComplete()
-                        && heardHubs().isEmpty()
-                        && !joinDecision.hearsUnknownHub(membership())) {
+                        && peers.heardHubs().isEmpty()
+                        && !peers.hearsUnknownHub()) {
             identityCheck.foundCopy(
                     new IdentityCheck.Copy(why, common.orElse(delivered().get(self))));
         } else if (common.isPresent()) {

@@ -4,14 +4,16 @@ import io.minidote.base.Durations;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
+import io.minidote.engine.peers.Presence;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The times of a replica, as of the latest tick. Each has one purpose:
 ///
@@ -76,7 +78,7 @@ public final class ReplicaTime {
         slept = slept.plus(time);
     }
 
-    void pass(Input.Tick tick, WorkingState state, CausalBroadcast<?> broadcast) {
+    void pass(Input.Tick tick, WorkingState state, CausalBroadcast<?> broadcast, Presence peers) {
         if (tick.now().isAfter(now)) {
             steady = steady.plus(Duration.between(now, tick.now()));
         }
@@ -90,7 +92,7 @@ public final class ReplicaTime {
             }
             compare(state.membership());
         }
-        machines.tick(tick.clock(), withSleep);
+        machines.tick(tick.clock(), withSleep, peers);
         if (foundFloor != null) {
             machines.floorFound(foundFloor);
             foundFloor = null;

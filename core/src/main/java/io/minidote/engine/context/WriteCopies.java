@@ -111,7 +111,7 @@ public final class WriteCopies {
     }
 
     private Count reachable() {
-        return count(member -> context.antiEntropy().isConnected(member) && has(member, overdue));
+        return count(member -> context.peers.isConnected(member) && has(member, overdue));
     }
 
     // --- after an update
@@ -200,7 +200,7 @@ public final class WriteCopies {
     private Count count(Predicate<ReplicaId> counts) {
         var members = 1;
         var otherSites = new TreeSet<String>();
-        for (var member : context.countedMembers()) {
+        for (var member : context.peers.countedMembers()) {
             if (!member.equals(context.self) && counts.test(member)) {
                 members++;
                 var site = context.state.upgrade().sites().of(member);

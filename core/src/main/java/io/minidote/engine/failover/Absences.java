@@ -1,7 +1,10 @@
 package io.minidote.engine.failover;
 
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
 import io.minidote.replica.Action;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The times in which members were not ready, so that their clients may have come here. Lengths are
 /// in greetings.
@@ -34,7 +36,7 @@ final class Absences {
     }
 
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
 
     /// Both by name: a node may return as a new replica.
     private final Map<String, Absence> absences = new TreeMap<>();
@@ -46,9 +48,9 @@ final class Absences {
 
     private final Set<String> known = new TreeSet<>();
 
-    Absences(ReplicaContext context, Presence presence) {
+    Absences(ReplicaContext context, Availability availability) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
     }
 
     /// @param ready the names of the members that are ready now
@@ -74,12 +76,12 @@ final class Absences {
 
     private void returned(String name, Absence absence) {
         if (absence.ended == null) {
-            absence.ended = presence.now();
+            absence.ended = availability.now();
         }
-        if (presence.isOlder(absence.ended, RETURNED_FOR)
-                && presence.isOlder(handedBack.getOrDefault(name, Instant.MIN), APART)) {
+        if (availability.isOlder(absence.ended, RETURNED_FOR)
+                && availability.isOlder(handedBack.getOrDefault(name, Instant.MIN), APART)) {
             absences.remove(name);
-            handedBack.put(name, presence.now());
+            handedBack.put(name, availability.now());
             var age = Duration.between(absence.began, context.time.steady());
             context.outbox.emit(
                     new Action.HandBack(name, age.plus(context.time.greetings(NOTICED_AFTER))));

@@ -3,8 +3,10 @@ package io.minidote.engine.failover;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Response;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ final class Barriers {
     private record Shared(ClockRound round, List<CallId> requests) {}
 
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
     private final Supplier<ClockRound> rounds;
 
     /// The oldest first.
@@ -30,9 +32,9 @@ final class Barriers {
 
     private final List<CallId> next = new ArrayList<>();
 
-    Barriers(ReplicaContext context, Presence presence, Supplier<ClockRound> rounds) {
+    Barriers(ReplicaContext context, Availability availability, Supplier<ClockRound> rounds) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
         this.rounds = rounds;
     }
 
@@ -52,13 +54,13 @@ final class Barriers {
 
     /// @param skipped the members whose answers are not needed
     void step(Set<ReplicaId> skipped) {
-        var now = presence.now();
+        var now = availability.now();
         if (!next.isEmpty()
                 && (open.isEmpty() || !now.isBefore(open.getLast().round().began.plus(APART)))) {
             open.add(new Shared(rounds.get(), List.copyOf(next)));
             next.clear();
         }
-        var members = presence.answering();
+        var members = availability.answering();
         var needed = members.stream().filter(member -> !skipped.contains(member)).toList();
         while (!open.isEmpty()) {
             var round = open.getFirst().round();
@@ -66,8 +68,8 @@ final class Barriers {
                 answerFirst(new Response.Covered(context.published()));
             } else if (round.isComplete(needed)) {
                 answerFirst(new Response.Acknowledged(needed.size()));
-            } else if (presence.isOlder(round.began, 1)) {
-                round.silent(members).forEach(member -> presence.mute(member, round.began));
+            } else if (availability.isOlder(round.began, 1)) {
+                round.silent(members).forEach(member -> availability.mute(member, round.began));
                 answerFirst(new Response.Late(round.lacking(members)));
             } else {
                 open.getLast().round().ask(members, now);

@@ -3,6 +3,8 @@ package io.minidote.engine.failover;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -23,15 +25,15 @@ final class CatchUpWait {
     final Instant began;
     private final Supplier<ClockRound> rounds;
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
 
     private ClockRound round;
     private long missing;
     private Instant progressed;
 
-    CatchUpWait(ReplicaContext context, Presence presence, Supplier<ClockRound> rounds) {
+    CatchUpWait(ReplicaContext context, Availability availability, Supplier<ClockRound> rounds) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
         this.rounds = rounds;
         round = rounds.get();
         began = round.began;
@@ -44,15 +46,17 @@ final class CatchUpWait {
     }
 
     State step() {
-        var members = presence.reachable();
+        var members = availability.reachable();
         if (round.isComplete(members)) {
-            if (round.began.isAfter(began) || !presence.isOlder(began, 1) || members.isEmpty()) {
+            if (round.began.isAfter(began)
+                    || !availability.isOlder(began, 1)
+                    || members.isEmpty()) {
                 return State.COMPLETE;
             }
             round = rounds.get();
             progressed = round.began;
         }
-        round.ask(members, presence.now());
+        round.ask(members, availability.now());
         var lacking = round.lacking(members);
         var before = missing;
         missing = lacking.total() - context.published().clock().meet(lacking).total();
@@ -60,9 +64,9 @@ final class CatchUpWait {
         if (missing != before
                 || missing > 0 && (context.stateFetcher.isAdvancing() || isReceiving(members))
                 || isReceiving(round.silent(members))) {
-            progressed = presence.now();
+            progressed = availability.now();
         }
-        return presence.isOlder(progressed, STUCK_AFTER) ? State.STUCK : State.ADVANCING;
+        return availability.isOlder(progressed, STUCK_AFTER) ? State.STUCK : State.ADVANCING;
     }
 
     private boolean isReceiving(List<ReplicaId> members) {
@@ -73,7 +77,7 @@ final class CatchUpWait {
         if (missing > 0) {
             return missing + " updates of other members are missing";
         }
-        var silent = round.silent(presence.reachable());
+        var silent = round.silent(availability.reachable());
         return silent.isEmpty()
                 ? "waiting for the other members"
                 : "the clocks of %s are missing".formatted(silent);

@@ -2,14 +2,16 @@ package io.minidote.engine.failover;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
 import io.minidote.life.Work;
 import io.minidote.replica.Action;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// The waits of a stopping or pausing replica until the reachable members have its view. If it
 /// reaches none and has the only copy of an update, it waits for a member: one may be reading its
@@ -31,13 +33,13 @@ final class Drains {
     }
 
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
     private final Relays relays;
     private final List<Draining> open = new ArrayList<>();
 
-    Drains(ReplicaContext context, Presence presence, Relays relays) {
+    Drains(ReplicaContext context, Availability availability, Relays relays) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
         this.relays = relays;
     }
 
@@ -67,7 +69,7 @@ final class Drains {
     /// @return whether the drain is over
     private boolean answer(Draining drain) {
         var hadClients = context.may(Work.TAKE_REQUESTS) || context.life.isPaused();
-        if (!hadClients || presence.others().isEmpty()) {
+        if (!hadClients || availability.others().isEmpty()) {
             drain.then.accept(0);
             return true;
         }
@@ -108,7 +110,7 @@ final class Drains {
     /// starts.
     private long unconfirmed(VectorClock clock) {
         var confirmed =
-                presence.others().stream()
+                availability.others().stream()
                         .mapToLong(
                                 member -> context.antiEntropy().reported(member).get(context.self))
                         .reduce(context.stability.stable().get(context.self), Math::max);

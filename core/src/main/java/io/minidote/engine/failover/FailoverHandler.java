@@ -3,17 +3,19 @@ package io.minidote.engine.failover;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
 import io.minidote.life.Obstacle;
 import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Decides when a replica catches up, when new connections wait, and when a stopping replica may
 /// go. Without [Input.CatchUp] it only answers its peers.
@@ -22,7 +24,7 @@ public final class FailoverHandler {
     private static final int BARRIER_FOR = 30;
 
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
     private final Barriers barriers;
     private final Absences absences;
     private final LongCatchUp longCatchUp;
@@ -47,22 +49,22 @@ public final class FailoverHandler {
 
     public FailoverHandler(ReplicaContext context) {
         this.context = context;
-        presence = new Presence(context);
-        barriers = new Barriers(context, presence, this::nextRound);
-        absences = new Absences(context, presence);
-        relays = new Relays(context, presence);
-        drains = new Drains(context, presence, relays);
-        overdue = new OverdueUpdates(context, presence);
-        longCatchUp = new LongCatchUp(context, presence, this::nextWait);
+        availability = context.peers.availability();
+        barriers = new Barriers(context, availability, this::nextRound);
+        absences = new Absences(context, availability);
+        relays = new Relays(context, availability);
+        drains = new Drains(context, availability, relays);
+        overdue = new OverdueUpdates(context, availability);
+        longCatchUp = new LongCatchUp(context, availability, this::nextWait);
         latestRound = Long.MIN_VALUE + (context.settings.freshCluster() >>> 2);
     }
 
     private ClockRound nextRound() {
-        return new ClockRound(context, ++latestRound, presence.now());
+        return new ClockRound(context, ++latestRound, availability.now());
     }
 
     private CatchUpWait nextWait() {
-        return new CatchUpWait(context, presence, this::nextRound);
+        return new CatchUpWait(context, availability, this::nextRound);
     }
 
     /// Whether a drain has begun.
@@ -109,7 +111,7 @@ public final class FailoverHandler {
             case Input.Fence _, Input.ClientsHeld _ ->
                     throw new IllegalArgumentException(input + " has another handler");
             case Input.Stalled(var isFreeze) -> {
-                presence.stalled();
+                availability.stalled();
                 admitted = null;
                 noteChange();
                 if (isFreeze && settings != null && settings.catchUp().isPositive()) {
@@ -117,7 +119,7 @@ public final class FailoverHandler {
                     context.life.beginCatchUp();
                 }
             }
-            case Input.Connecting(var peers) -> presence.connecting(peers);
+            case Input.Connecting(var peers) -> availability.connecting(peers);
             case Input.Troubled(var isTroubled) -> context.life.troubled(isTroubled);
         }
     }
@@ -140,39 +142,36 @@ public final class FailoverHandler {
 
     /// Whether clients are served that could move to another member.
     public boolean hasMovableClients() {
-        return settings != null && context.may(Work.OPEN_DOORS) && !presence.others().isEmpty();
+        return settings != null && context.may(Work.OPEN_DOORS) && !availability.others().isEmpty();
     }
 
     private void noteChange() {
-        changed = presence.now();
+        changed = availability.now();
         nextLook = Instant.MIN;
     }
 
-    public void tick() {
-        if (presence.tick()) {
-            noteChange();
-        }
+    /// This replica has paused for longer than a greeting.
+    public void paused() {
+        noteChange();
     }
 
-    public void connected(String peer) {
-        presence.connected(peer);
+    public void connected() {
         toldUnready = Instant.MIN;
         nextLook = Instant.MIN;
     }
 
-    public void disconnected(String peer) {
-        presence.disconnected(peer);
+    public void disconnected() {
         nextLook = Instant.MIN;
     }
 
     /// Looks at each message of a peer, after the other handlers.
     public void received(ReplicaId from, PeerMessage message) {
-        presence.heard(from);
+
         if (message instanceof PeerMessage.AskForClock(var round)) {
             context.send(
                     from.name(), new PeerMessage.ShownClock(round, context.published().clock()));
         } else if (message instanceof PeerMessage.Ready(var isReady)) {
-            presence.told(from, isReady);
+            availability.told(from, isReady);
             nextLook = Instant.MIN;
         } else if (message instanceof PeerMessage.AskForReach ask) {
             relays.received(from, ask);
@@ -210,7 +209,7 @@ public final class FailoverHandler {
             if (wanted.reportsBacklog()) {
                 longCatchUp.step(wanted.catchUp());
             }
-            if (isReady() != wasReady || !presence.now().isBefore(nextLook)) {
+            if (isReady() != wasReady || !availability.now().isBefore(nextLook)) {
                 look(wanted);
             }
         }
@@ -235,7 +234,7 @@ public final class FailoverHandler {
                 longCatchUp.followTransferWithin(wanted.catchUp());
             }
             case ADVANCING -> {
-                if (presence.now().isBefore(catchUp.began.plus(wanted.catchUp()))) {
+                if (availability.now().isBefore(catchUp.began.plus(wanted.catchUp()))) {
                     return;
                 }
                 context.outbox.emit(
@@ -253,9 +252,9 @@ public final class FailoverHandler {
 
     /// A catch-up covers only the reachable members.
     private void noteUnreachable() {
-        var reachable = presence.reachable();
+        var reachable = availability.reachable();
         var names =
-                presence.others().stream()
+                availability.others().stream()
                         .filter(member -> !reachable.contains(member))
                         .map(ReplicaId::name)
                         .distinct()
@@ -273,17 +272,17 @@ public final class FailoverHandler {
 
     /// Looks for changes that make clients move.
     private void look(FailoverSettings wanted) {
-        var others = presence.others();
-        var readyNow = others.stream().filter(presence::isReady).map(ReplicaId::name).toList();
+        var others = availability.others();
+        var readyNow = others.stream().filter(availability::isReady).map(ReplicaId::name).toList();
         if (!readyNow.equals(ready) || isReady() != wasReady) {
-            changed = presence.now();
+            changed = availability.now();
         }
-        if (isReady() != wasReady || !isReady() && presence.isOlder(toldUnready, 1)) {
+        if (isReady() != wasReady || !isReady() && availability.isOlder(toldUnready, 1)) {
             tellReadiness();
         }
         ready = readyNow;
         wasReady = isReady();
-        nextLook = presence.now().plus(context.settings.limits().reportEvery());
+        nextLook = availability.now().plus(context.settings.limits().reportEvery());
         if (wanted.handsBack() && context.may(Work.READ) && !isStopping()) {
             absences.step(ready);
         }
@@ -291,7 +290,8 @@ public final class FailoverHandler {
                 switch (wanted.barrier()) {
                     case CHANGES ->
                             context.life.isCatchingUp()
-                                    || !others.isEmpty() && !presence.isOlder(changed, BARRIER_FOR);
+                                    || !others.isEmpty()
+                                            && !availability.isOlder(changed, BARRIER_FOR);
                     case ALWAYS -> context.life.isCatchingUp() || !others.isEmpty();
                     case OFF -> false;
                 };
@@ -307,8 +307,8 @@ public final class FailoverHandler {
     }
 
     private void tellReadiness() {
-        toldUnready = presence.now();
-        for (var member : presence.connected()) {
+        toldUnready = availability.now();
+        for (var member : availability.connected()) {
             context.send(member.name(), new PeerMessage.Ready(isReady()));
         }
     }

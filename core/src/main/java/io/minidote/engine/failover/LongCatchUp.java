@@ -1,17 +1,19 @@
 package io.minidote.engine.failover;
 
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
 import io.minidote.life.Work;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Follows a catch-up or state transfer that has outlasted `start.catch-up`, while clients are
 /// served.
 final class LongCatchUp {
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
     private final Supplier<CatchUpWait> waits;
     private @Nullable CatchUpWait current;
 
@@ -21,9 +23,9 @@ final class LongCatchUp {
     /// Until this time, a state transfer continues a catch-up that was stuck.
     private Instant resumesUntil = Instant.MIN;
 
-    LongCatchUp(ReplicaContext context, Presence presence, Supplier<CatchUpWait> waits) {
+    LongCatchUp(ReplicaContext context, Availability availability, Supplier<CatchUpWait> waits) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
         this.waits = waits;
     }
 
@@ -38,14 +40,14 @@ final class LongCatchUp {
     }
 
     void followTransferWithin(Duration time) {
-        resumesUntil = presence.now().plus(time);
+        resumesUntil = availability.now().plus(time);
     }
 
     void step(Duration longTransfer) {
         if (!context.stateFetcher.isAdvancing() || current != null || !context.may(Work.SERVE)) {
-            idle = presence.now();
-        } else if (presence.now().isBefore(resumesUntil)
-                || !presence.now().isBefore(idle.plus(longTransfer))) {
+            idle = availability.now();
+        } else if (availability.now().isBefore(resumesUntil)
+                || !availability.now().isBefore(idle.plus(longTransfer))) {
             follow(waits.get());
         }
         if (current != null && current.step() != CatchUpWait.State.ADVANCING) {

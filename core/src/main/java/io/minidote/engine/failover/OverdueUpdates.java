@@ -2,6 +2,8 @@ package io.minidote.engine.failover;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ final class OverdueUpdates {
     private record Lack(long counter, Instant since) {}
 
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
 
     /// All by origin.
     private final Map<ReplicaId, Lack> lacks = new TreeMap<>();
@@ -28,9 +30,9 @@ final class OverdueUpdates {
     private final Set<ReplicaId> overdue = new TreeSet<>();
     private final Set<ReplicaId> suspects = new TreeSet<>();
 
-    OverdueUpdates(ReplicaContext context, Presence presence) {
+    OverdueUpdates(ReplicaContext context, Availability availability) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
     }
 
     boolean isEmpty() {
@@ -48,11 +50,11 @@ final class OverdueUpdates {
     }
 
     void look(List<ReplicaId> members) {
-        var answering = presence.answering();
+        var answering = availability.answering();
         var routes = context.antiEntropy().routes();
         overdue.clear();
         lacks.keySet().retainAll(members);
-        suspects.removeIf(origin -> !members.contains(origin) || !presence.isQuiet(origin));
+        suspects.removeIf(origin -> !members.contains(origin) || !availability.isQuiet(origin));
         for (var origin : members) {
             var isForwarded = routes.isForwarded(origin);
             var counter = context.published().clock().get(origin);
@@ -66,13 +68,13 @@ final class OverdueUpdates {
             }
             var lack = lacks.get(origin);
             if (lack == null || lack.counter() != counter) {
-                lack = new Lack(counter, presence.now());
+                lack = new Lack(counter, availability.now());
                 lacks.put(origin, lack);
             }
-            var isQuiet = isForwarded ? routes.isQuiet(origin) : presence.isQuiet(origin);
-            if (isQuiet && !presence.isOlder(lack.since(), STUCK_AFTER)) {
+            var isQuiet = isForwarded ? routes.isQuiet(origin) : availability.isQuiet(origin);
+            if (isQuiet && !availability.isOlder(lack.since(), STUCK_AFTER)) {
                 overdue.add(origin);
-                if (presence.isQuiet(origin)) {
+                if (availability.isQuiet(origin)) {
                     suspects.add(origin);
                 }
             }

@@ -4,6 +4,9 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.peers.Availability;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -11,7 +14,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the clocks of the members that a stopping replica reaches only through others. It asks its
 /// peers which members they reach, then these members, and so on.
@@ -35,23 +37,23 @@ final class Relays {
     }
 
     private final ReplicaContext context;
-    private final Presence presence;
+    private final Availability availability;
     private final Map<ReplicaId, Question> questions = new TreeMap<>();
 
-    Relays(ReplicaContext context, Presence presence) {
+    Relays(ReplicaContext context, Availability availability) {
         this.context = context;
-        this.presence = presence;
+        this.availability = availability;
     }
 
     private NavigableMap<ReplicaId, VectorClock> direct() {
         var clocks = new TreeMap<ReplicaId, VectorClock>();
-        presence.answering().forEach(it -> clocks.put(it, context.antiEntropy().reported(it)));
+        availability.answering().forEach(it -> clocks.put(it, context.antiEntropy().reported(it)));
         return clocks;
     }
 
     /// Uses the answers so far, and asks for new ones.
     Reachable search() {
-        var members = presence.others();
+        var members = availability.others();
         var clocks = direct();
         var routes = new ArrayDeque<List<ReplicaId>>();
         clocks.keySet().forEach(peer -> routes.add(List.of(context.self, peer)));
@@ -60,7 +62,7 @@ final class Relays {
             var route = routes.remove();
             var question = ask(route);
             if (question.answer == null) {
-                isAnswered &= presence.isOlder(question.first, PATIENCE);
+                isAnswered &= availability.isOlder(question.first, PATIENCE);
                 continue;
             }
             question.answer.forEach((member, clock) -> {
@@ -73,7 +75,7 @@ final class Relays {
     }
 
     private Question ask(List<ReplicaId> route) {
-        var now = presence.now();
+        var now = availability.now();
         var question = questions.computeIfAbsent(route.getLast(), _ -> new Question(now));
         if (!now.isBefore(question.next)) {
             question.next = now.plus(context.settings.limits().reportEvery());

@@ -41,14 +41,14 @@ public final class AdoptedStability {
     /// Handles the offer of a peer. The copy of a disk takes none, because the members have counted
     /// the reports of the original.
     public void received(ReplicaId from, VectorClock clock, VectorClock stable) {
-        if (context.settings.isEdge()
+        if (context.peers.isEdge()
                 && context.life.isComplete()
                 && context.membership().remains(from)
                 && !context.compares(from)
                 && !adopted.covers(stable)
                 && clock.covers(stable)) {
             newest = new Offer(from, clock, stable);
-            if (first == null || !context.antiEntropy().routes().reaches(first.from())) {
+            if (first == null || !context.peers.reaches(first.from())) {
                 first = newest;
             }
         }

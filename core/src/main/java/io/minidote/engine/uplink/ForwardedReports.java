@@ -51,7 +51,7 @@ public final class ForwardedReports {
     /// Runs once for each round of greetings.
     public void send() {
         var membership = context.membership();
-        if (context.settings.isEdge() || !membership.hasEdges()) {
+        if (!context.peers.servesEdges()) {
             reports.clear();
             return;
         }
@@ -63,7 +63,7 @@ public final class ForwardedReports {
         var hubs = membership.hubs();
         confirmed.keySet().retainAll(hubs);
         complete.retainAll(hubs);
-        hubs.stream().filter(context.antiEntropy().routes()::reaches).forEach(this::send);
+        hubs.stream().filter(context.peers::reaches).forEach(this::send);
     }
 
     private void number(ReplicaId edge) {

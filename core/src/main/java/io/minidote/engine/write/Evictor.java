@@ -352,7 +352,7 @@ public final class Evictor {
             // The larger one lets full replicas catch up after a partition: only then do remains
             // go.
             allowance =
-                    context.removalDecision.hearsAll(context.membership())
+                    context.peers.hearsAll()
                             ? memory.reserve() + limit() / 2
                             : Math.min(memory.reserve() / 2, limit() / 4);
         }

@@ -15,13 +15,13 @@ import java.util.function.BooleanSupplier;
 final class CallerAdmission implements Inbound.Host {
 
     private final LocalPeer self;
-    private final Peers peers;
+    private final KnownNodes peers;
     private final PeerDiscovery discovery;
 
     /// Whether only members and configured peers are admitted.
     volatile BooleanSupplier refusesStrangers = () -> false;
 
-    CallerAdmission(LocalPeer self, Peers peers, PeerDiscovery discovery) {
+    CallerAdmission(LocalPeer self, KnownNodes peers, PeerDiscovery discovery) {
         this.self = self;
         this.peers = peers;
         this.discovery = discovery;

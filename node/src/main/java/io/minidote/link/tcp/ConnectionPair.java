@@ -47,7 +47,7 @@ final class ConnectionPair {
     }
 
     /// Sends on a completed pair until it has ended.
-    void send(Peers peers) {
+    void send(KnownNodes peers) {
         var line = outbound.get();
         try {
             if (line != null) {

@@ -61,7 +61,7 @@ public final class JGroupsLink implements Link {
     private final AtomicLong unknownPeer = new AtomicLong();
     private final Optional<Tls> tls;
     private final LocalPeer self;
-    private final Peers peers;
+    private final KnownNodes peers;
 
     /// Empty before the start and after the end. Guarded by this map's own lock.
     private final Map<Peer, Speaking> speaking = new ConcurrentHashMap<>();
@@ -116,7 +116,7 @@ public final class JGroupsLink implements Link {
                         tls,
                         password.map(PeerPassword::new),
                         relay::standing);
-        peers = new Peers(self, relay, this::begin, this::end);
+        peers = new KnownNodes(self, relay, this::begin, this::end);
         discovery = new PeerDiscovery(self, peers, lookup, refusals, relay, closed);
         admission = new CallerAdmission(self, peers, discovery);
         uplink =

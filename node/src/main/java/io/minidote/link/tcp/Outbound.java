@@ -30,7 +30,7 @@ final class Outbound implements Runnable {
 
     private final LocalPeer self;
     private final Peer peer;
-    private final Peers peers;
+    private final KnownNodes peers;
     private final Lookup lookup;
     private final Refusals refusals;
 
@@ -40,7 +40,7 @@ final class Outbound implements Runnable {
     /// The connection in use, or the last one.
     private volatile @Nullable PeerClient line;
 
-    Outbound(LocalPeer self, Peer peer, Peers peers, Lookup lookup, Refusals refusals) {
+    Outbound(LocalPeer self, Peer peer, KnownNodes peers, Lookup lookup, Refusals refusals) {
         this.self = self;
         this.peer = peer;
         this.peers = peers;

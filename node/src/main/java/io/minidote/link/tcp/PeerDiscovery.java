@@ -44,7 +44,7 @@ final class PeerDiscovery implements Runnable {
     private record Spot(InetAddress host, Place place) {}
 
     private final LocalPeer self;
-    private final Peers peers;
+    private final KnownNodes peers;
     private final Lookup lookup;
     private final Refusals refusals;
     private final Link.Receiver receiver;
@@ -71,7 +71,7 @@ final class PeerDiscovery implements Runnable {
     /// @param closed counted down when the link is closed
     PeerDiscovery(
             LocalPeer self,
-            Peers peers,
+            KnownNodes peers,
             Lookup lookup,
             Refusals refusals,
             Link.Receiver receiver,

@@ -12,19 +12,24 @@ final class SendLoop {
 
     private final LocalPeer self;
     private final Peer peer;
-    private final Peers peers;
+    private final KnownNodes peers;
     private final SendingEnd line;
     private final Introduction introduction;
     private final boolean isUplink;
 
     /// The list from which the peer was last told, and the two parts of it that it got.
-    private List<Peers.Heard> heard = List.of();
+    private List<KnownNodes.Heard> heard = List.of();
 
     private List<PeerAddress> hubs = List.of();
     private List<PeerAddress> neighbours = List.of();
 
     /// @param introduction the peer's, on this connection
-    SendLoop(LocalPeer self, Peer peer, Peers peers, SendingEnd line, Introduction introduction) {
+    SendLoop(
+            LocalPeer self,
+            Peer peer,
+            KnownNodes peers,
+            SendingEnd line,
+            Introduction introduction) {
         this.self = self;
         this.peer = peer;
         this.peers = peers;
@@ -92,7 +97,7 @@ final class SendLoop {
 
     /// Tells the peer which other hubs this node hears, and which edges of the peer's site, if that
     /// has changed. It also names another node with the peer's name. An edge tells its hub nothing.
-    private void tell(Transmitter out, List<Peers.Heard> now) throws Exception {
+    private void tell(Transmitter out, List<KnownNodes.Heard> now) throws Exception {
         var rival = peer.takeRival().filter(_ -> !isUplink);
         if (now == heard && rival.isEmpty() || isUplink && self.role().isEdge()) {
             return;

@@ -63,7 +63,7 @@ final class Uplink implements Runnable {
     }
 
     private final LocalPeer self;
-    private final Peers peers;
+    private final KnownNodes peers;
     private final Lookup lookup;
     private final Refusals refusals;
     private final Inbound.Host host;
@@ -107,7 +107,7 @@ final class Uplink implements Runnable {
 
     Uplink(
             LocalPeer self,
-            Peers peers,
+            KnownNodes peers,
             Lookup lookup,
             Refusals refusals,
             Inbound.Host host,

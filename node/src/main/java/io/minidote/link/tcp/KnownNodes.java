@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// A learnt node that is no member is forgotten when it has been silent for `forgetAfter`, or
 /// sooner to make room. Only nodes that are heard are reported to others, so an unreachable address
 /// disappears everywhere once each node has forgotten it.
-final class Peers {
+final class KnownNodes {
 
     /// A node that this one hears.
     record Heard(PeerAddress address, Role role) {}
@@ -46,7 +46,7 @@ final class Peers {
 
     /// @param begin starts to talk to a new peer, or follows a change of its role
     /// @param end ends that
-    Peers(LocalPeer self, Link.Receiver receiver, Consumer<Peer> begin, Consumer<Peer> end) {
+    KnownNodes(LocalPeer self, Link.Receiver receiver, Consumer<Peer> begin, Consumer<Peer> end) {
         this.self = self;
         this.receiver = receiver;
         this.begin = begin;

@@ -1,19 +1,22 @@
-package io.minidote.membership;
+package io.minidote.engine.context;
 
 import io.minidote.broadcast.Envelope;
-import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import java.time.Duration;
+import io.minidote.engine.peers.Greeted;
+import io.minidote.engine.peers.Presence;
+import io.minidote.engine.peers.Silence;
+import io.minidote.membership.Membership;
+import io.minidote.membership.Seeds;
+import io.minidote.replica.Settings;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Decides how an incomplete replica becomes a member: whether it waits, asks a member, or founds a
@@ -44,13 +47,14 @@ public final class JoinDecision {
         record JoinAlone() implements Step {}
     }
 
-    private record Heard(ReplicaId from, long cluster, PeerMessage.Hello hello, Instant at) {}
-
     public final NearDonors nearDonors;
 
     private final ReplicaId self;
+    private final Presence peers;
     private final Role role;
     private final Seeds seeds;
+
+    /// Whether an earlier replica of this disk was forgotten.
     private final boolean startedOver;
 
     /// The names of all replicas this one was configured with, its own included.
@@ -62,17 +66,6 @@ public final class JoinDecision {
     private List<String> configured;
 
     private boolean listed;
-    private final Duration silentAfter;
-
-    /// The latest greeting of each peer, by name.
-    private final Map<String, Heard> heard = new TreeMap<>();
-
-    /// Forgotten replicas that are not complete, by name, with the time of their last greeting.
-    private final Map<String, Instant> incomplete = new TreeMap<>();
-
-    /// Forgotten replicas that are complete, by name, with the time of their last greeting: members
-    /// of another side.
-    private final Map<String, Instant> elsewhere = new TreeMap<>();
 
     /// The cluster of a complete peer, once there was one.
     private long adopted;
@@ -83,26 +76,17 @@ public final class JoinDecision {
     private Optional<String> refusal = Optional.empty();
     private int attempts;
 
-    /// @param seeds where to find other nodes whose names are unknown
-    /// @param startedOver whether an earlier replica of this disk was forgotten
-    /// @param peers the names of the other replicas it was configured with
-    public JoinDecision(
-            ReplicaId self,
-            Role role,
-            Seeds seeds,
-            boolean startedOver,
-            List<String> peers,
-            Duration silentAfter) {
+    public JoinDecision(ReplicaId self, Settings settings, Presence peers) {
         this.self = self;
-        this.silentAfter = silentAfter;
-        this.role = role;
-        this.seeds = seeds;
-        nearDonors = new NearDonors(self, silentAfter);
-        this.startedOver = startedOver;
-        names = new TreeSet<>(peers);
+        this.peers = peers;
+        role = settings.role();
+        seeds = settings.seeds();
+        startedOver = settings.startedOver();
+        nearDonors = new NearDonors(self, Silence.ABSENT.length(settings.limits()));
+        names = new TreeSet<>(settings.peers());
         names.add(self.name());
         configured = startedOver ? List.of(self.name()) : List.copyOf(names);
-        listed = !startedOver && (seeds.isEmpty() || !peers.isEmpty());
+        listed = !startedOver && (seeds.isEmpty() || !settings.peers().isEmpty());
     }
 
     public List<String> configured() {
@@ -130,59 +114,26 @@ public final class JoinDecision {
         isAlone = true;
     }
 
-    /// Records the greeting of a peer.
+    /// A peer has greeted.
     ///
     /// @param mine this replica's cluster, 0 if none
-    /// @return whether it contains anything new
-    public boolean hello(Envelope envelope, PeerMessage.Hello hello, long mine, Instant now) {
-        var name = envelope.from().name();
-        var before = heard.get(name);
-        if (before != null && isOlder(envelope.from(), hello.phase(), before)) {
-            return false;
-        }
-        heard.put(name, new Heard(envelope.from(), envelope.cluster(), hello, now));
+    public void greeted(Greeted greeting, long mine) {
         list();
+        var hello = greeting.hello();
         if (mine == 0
                 && hello.phase() == Phase.COMPLETE
                 && adopted == 0
                 && !hello.role().isEdge()) {
-            adopted = envelope.cluster();
+            adopted = greeting.cluster();
         }
-        return before == null
-                || !before.from().equals(envelope.from())
-                || before.hello().phase() != hello.phase()
-                || !isCurrent(before.hello()) && isCurrent(hello);
-    }
-
-    /// Whether a report was overtaken by a later one: a replica that has had data is never empty
-    /// again.
-    private static boolean isOlder(ReplicaId from, Phase phase, Heard before) {
-        return from.equals(before.from())
-                && phase == Phase.EMPTY
-                && before.hello().phase() != Phase.EMPTY;
-    }
-
-    /// Whether a hello may count for a founding. One with another addressee may be older than this
-    /// replica: its sender may have joined the cluster of an earlier replica of this name since.
-    private boolean isCurrent(PeerMessage.Hello hello) {
-        return hello.addressee().map(self::equals).orElse(true);
-    }
-
-    /// Records the greeting of a forgotten replica. This replica does not wait for an incomplete
-    /// one.
-    public void helloOfForgotten(ReplicaId forgotten, boolean isComplete, Instant now) {
-        (isComplete ? incomplete : elsewhere).remove(forgotten.name());
-        (isComplete ? elsewhere : incomplete).put(forgotten.name(), now);
-    }
-
-    /// The number of forgotten replicas that are complete: members of another side.
-    public int elsewhere() {
-        return elsewhere.size();
     }
 
     /// Makes the lowest names the list of founders, as soon as as many as expected were heard.
     private void list() {
-        if (!listed && !startedOver && seeds.expect() > 0 && hubs().size() + 1 >= seeds.expect()) {
+        if (!listed
+                && !startedOver
+                && seeds.expect() > 0
+                && peers.greetingsOfHubs().size() + 1 >= seeds.expect()) {
             var names = new TreeSet<>(hubNames());
             names.add(self.name());
             configured = names.stream().limit(seeds.expect()).toList();
@@ -190,82 +141,8 @@ public final class JoinDecision {
         }
     }
 
-    /// Counts the latest greeting of a replica as if it had arrived again.
-    public void repeatGreeting(ReplicaId replica, Instant now) {
-        heard.computeIfPresent(
-                replica.name(),
-                (_, it) ->
-                        it.from().equals(replica)
-                                ? new Heard(replica, it.cluster(), it.hello(), now)
-                                : it);
-    }
-
-    /// The latest greetings of the hubs.
-    private List<Heard> hubs() {
-        return heard.values().stream().filter(each -> !each.hello().role().isEdge()).toList();
-    }
-
     private List<String> hubNames() {
-        return hubs().stream().map(each -> each.from().name()).toList();
-    }
-
-    public void forget(String name) {
-        heard.remove(name);
-    }
-
-    /// Whether `replica` reports that it is complete.
-    public boolean isComplete(ReplicaId replica) {
-        return heard.values().stream()
-                .anyMatch(each ->
-                        each.from().equals(replica) && each.hello().phase() == Phase.COMPLETE);
-    }
-
-    public boolean isCompleteHub(ReplicaId replica) {
-        return isComplete(replica) && roleOf(replica.name()).filter(Role::isEdge).isEmpty();
-    }
-
-    /// Whether a replica has reported that it lacks its own join.
-    public boolean isJoining(ReplicaId replica) {
-        return hears(replica) && !isComplete(replica);
-    }
-
-    /// Whether a complete hub of this cluster is heard whose join is missing in `membership`.
-    public boolean hearsUnknownHub(Membership membership) {
-        return heardIn(membership.cluster(), Phase.COMPLETE).stream()
-                .map(Heard::from)
-                .anyMatch(hub -> !membership.contains(hub) && !membership.isForgotten(hub));
-    }
-
-    /// The role that the node of this name has stated, if it was heard lately.
-    public Optional<Role> roleOf(String name) {
-        return Optional.ofNullable(heard.get(name)).map(each -> each.hello().role());
-    }
-
-    /// The replica that was heard last under a name.
-    public Optional<ReplicaId> replicaOf(String name) {
-        return Optional.ofNullable(heard.get(name)).map(Heard::from);
-    }
-
-    /// Whether `replica` itself has been heard lately.
-    public boolean hears(ReplicaId replica) {
-        return replicaOf(replica.name()).filter(replica::equals).isPresent();
-    }
-
-    /// Whether another has been heard under the name of `replica`.
-    public boolean hasSuccessor(ReplicaId replica) {
-        return replicaOf(replica.name()).isPresent() && !hears(replica);
-    }
-
-    /// The names of the reachable peers.
-    public SortedSet<String> heard(Instant now) {
-        forgetSilent(now);
-        return new TreeSet<>(heard.keySet());
-    }
-
-    private void forgetSilent(Instant now) {
-        heard.values().removeIf(each -> each.at().plus(silentAfter).isBefore(now));
-        incomplete.values().removeIf(at -> at.plus(silentAfter).isBefore(now));
-        elsewhere.values().removeIf(at -> at.plus(silentAfter).isBefore(now));
+        return peers.greetingsOfHubs().stream().map(each -> each.from().name()).toList();
     }
 
     /// @param takesState whether a state is arriving or being loaded. Its cluster stays adopted
@@ -276,9 +153,9 @@ public final class JoinDecision {
             Membership membership,
             boolean takesState,
             Instant now) {
-        forgetSilent(now);
+
         var cluster = membership.cluster() == 0 ? adopted : membership.cluster();
-        var complete = heardIn(cluster, Phase.COMPLETE).stream().map(Heard::from).toList();
+        var complete = heardIn(cluster, Phase.COMPLETE).stream().map(Greeted::from).toList();
         if (!complete.isEmpty()) {
             var donors =
                     phase == Phase.EMPTY && !role.isEdge()
@@ -300,8 +177,8 @@ public final class JoinDecision {
         return phase == Phase.EMPTY ? found() : continueWithoutMember(clock, membership);
     }
 
-    private List<Heard> heardIn(long cluster, Phase phase) {
-        return hubs().stream()
+    private List<Greeted> heardIn(long cluster, Phase phase) {
+        return peers.greetingsOfHubs().stream()
                 .filter(each -> each.cluster() == cluster && each.hello().phase() == phase)
                 .toList();
     }
@@ -314,7 +191,7 @@ public final class JoinDecision {
             return new Step.Wait(waitingForPeer());
         }
         for (var name : configured) {
-            if (roleOf(name).filter(Role::isEdge).isPresent()) {
+            if (peers.roleOf(name).filter(Role::isEdge).isPresent()) {
                 return new Step.Wait(
                         name
                                 + " is an edge, and founds no cluster: remove it from the nodes of all hubs");
@@ -324,7 +201,7 @@ public final class JoinDecision {
         if (!missing.isEmpty()) {
             return new Step.Wait("waiting to hear from " + String.join(", ", missing));
         }
-        for (var each : hubs()) {
+        for (var each : peers.greetingsOfHubs()) {
             if (each.hello().phase() != Phase.EMPTY) {
                 return new Step.Wait(
                         "waiting for %s, which has data of cluster %016x, to be complete"
@@ -347,8 +224,8 @@ public final class JoinDecision {
             return new Step.Wait("waiting for " + configured.getFirst() + " to found the cluster");
         }
         var unanswered =
-                hubs().stream()
-                        .filter(each -> !isCurrent(each.hello()))
+                peers.greetingsOfHubs().stream()
+                        .filter(each -> !each.isFor(self))
                         .map(each -> each.from().name())
                         .filter(configured::contains)
                         .toList();
@@ -362,7 +239,7 @@ public final class JoinDecision {
             return "waiting for a member of the cluster that goes on without its earlier replica:"
                     + " if there is none, start one node with --new-replica --found on its data in aside/";
         }
-        if (hubs().isEmpty()) {
+        if (peers.greetingsOfHubs().isEmpty()) {
             return "waiting for a node at " + seeds.where();
         }
         var names = String.join(", ", hubNames());
@@ -408,8 +285,8 @@ public final class JoinDecision {
         var missing = new ArrayList<String>();
         names.forEach(name -> {
             if (!name.equals(self.name())
-                    && !heard.containsKey(name)
-                    && !incomplete.containsKey(name)) {
+                    && peers.replicaOf(name).isEmpty()
+                    && !peers.isForgottenAlone(name)) {
                 missing.add(name);
             }
         });

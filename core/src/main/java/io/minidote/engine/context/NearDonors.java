@@ -1,4 +1,4 @@
-package io.minidote.membership;
+package io.minidote.engine.context;
 
 import io.minidote.clock.ReplicaId;
 import java.time.Duration;
