@@ -9,11 +9,13 @@ import io.minidote.crdt.ResettableCounter;
 import io.minidote.replica.Change;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.TrueHistories;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.Workload;
 import io.minidote.sim.time.Pace;
 import io.minidote.state.MemoryLimit;
 import java.time.Duration;
@@ -60,6 +62,7 @@ final class Forks {
     private final Network network;
     private final Operator operator;
     private final Quiet quiet;
+    private final Workload workload;
     private final Chance chance;
 
     /// The acknowledged writes on the disks of the other nodes, and on the one that runs.
@@ -69,7 +72,8 @@ final class Forks {
     private List<SimulatedNode> writers = List.of();
     private int writes;
 
-    Forks(Run run, Pace pace, Nodes nodes, Network network, Operator operator, Quiet quiet) {
+    Forks(Run run, Pace pace, Nodes nodes, Network network, Operator operator, Quiet quiet, Workload workload) {
+        this.workload = workload;
         this.run = run;
         this.pace = pace;
         this.nodes = nodes;
@@ -267,6 +271,7 @@ final class Forks {
         if (!writers.isEmpty()) {
             var node = chance.pick(writers);
             write(node, node == copied ? ofRunningDisk : ofOthers);
+            update(chance.pick(writers), workload.intent(List.of()), () -> {});
         }
         run.agenda.in(chance.between(2_000, 60_000), () -> keepWriting(copied));
     }
@@ -282,6 +287,10 @@ final class Forks {
                                 new Change<>(
                                         TrueHistories.COUNT,
                                         new ResettableCounter.Operation.Increment(1))));
+        update(node, changes, () -> acknowledged.add(element));
+    }
+
+    private static void update(SimulatedNode node, Intent changes, Runnable ifDone) {
         node.ask(
                 Operator.NAME,
                 Event.Kind.UPDATE,
@@ -294,7 +303,7 @@ final class Forks {
                     @Override
                     public void answered(Response response) {
                         if (response instanceof Response.Updated) {
-                            acknowledged.add(element);
+                            ifDone.run();
                         }
                     }
 

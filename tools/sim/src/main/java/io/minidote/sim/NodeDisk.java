@@ -364,6 +364,7 @@ final class NodeDisk {
         durable = durable.join(saved.view().clock());
         certain = durable;
         trace("adopts", saved.view().clock(), saved.view().clock().hashCode());
+        run.tell(new Event.Holds(self, heads));
         run.tell(new Event.Adopted(self, saved.view().clock()));
         tell.accept(new Input.Persisted(saved.appends()));
         return true;

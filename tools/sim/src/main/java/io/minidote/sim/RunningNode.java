@@ -279,6 +279,7 @@ final class RunningNode {
                             points.replayed();
                         },
                         Progress.SILENT);
+        node.run().tell(new Event.Holds(node.self(), heads));
         points.open(log);
         var life = new RunningNode(node, settings, subject, disk, log, points, snapshots, heads);
         if (node.run().has(Feature.BUSY_WRITER)) {

@@ -53,6 +53,7 @@ public final class Simulation {
     private final List<QueueConsumer> takers = new ArrayList<>();
     private final List<JournalReader> followers = new ArrayList<>();
     private final Operator operator;
+    private final Workload workload;
     private final SimultaneousCommands simultaneousCommands;
     private final CounterClient buyer;
     private final ExpiryClient expiryClient;
@@ -81,7 +82,7 @@ public final class Simulation {
         nodes = new Nodes(hubs, run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
         simultaneousCommands = new SimultaneousCommands(run, nodes, operator);
-        var workload =
+        workload =
                 new Workload(
                         chance.split(),
                         new DriftingClock(run.agenda, 0, Duration.ZERO),
@@ -280,7 +281,7 @@ public final class Simulation {
             forgetAnEdge();
         }
         if (run.has(Feature.FORKS) && isQuiet) {
-            new Forks(run, pace, nodes, network, operator, quiet)
+            new Forks(run, pace, nodes, network, operator, quiet, workload)
                     .act(Setup.forkScript(options.seed()));
         }
         options.faulty().ifPresent(this::turnFaulty);

@@ -3,6 +3,7 @@ package io.minidote.sim.checker;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// An event of a run, as checkers receive it.
@@ -45,6 +47,13 @@ public sealed interface Event {
     /// @param fresh whether the disk was empty
     record Started(ReplicaId at, ReplicaId before, VectorClock recovered, boolean fresh)
             implements Event {}
+
+    /// The data of a replica ends with these frames. It is about to start, or has merged a state.
+    record Holds(ReplicaId at, Map<ReplicaId, Head> heads) implements Event {
+        public Holds {
+            heads = new TreeMap<>(heads);
+        }
+    }
 
     /// A replica that starts checks its identity. Without an answer that takes this time.
     record BeganIdentityCheck(ReplicaId at, Duration limit) implements Event {}

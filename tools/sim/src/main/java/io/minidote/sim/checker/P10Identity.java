@@ -38,8 +38,11 @@ final class P10Identity extends Checker {
     /// How many own dots the log of each replica had.
     private final Map<ReplicaId, Long> issued = new HashMap<>();
 
-    /// Replicas whose disk was set aside, with the last of what they did that was put on the list.
-    private final Map<ReplicaId, Long> forgotten = new HashMap<>();
+    /// Replicas whose disk was set aside.
+    private final Set<ReplicaId> forgotten = new TreeSet<>();
+
+    /// The last counter of each listed range of a replica, by its first.
+    private final Map<ReplicaId, TreeMap<Long, Long>> listed = new HashMap<>();
 
     /// The transactions that reissue an update of an earlier replica, by their first dot.
     private final Map<Dot, Reissuing> reissuing = new HashMap<>();
@@ -128,11 +131,16 @@ final class P10Identity extends Checker {
                     require(rolledBack.contains(at), "%s takes its own disk for a copy", at);
             case Event.SetAside(var at, var elsewhere) -> {
                 if (!rolledBack.contains(at)) {
-                    forgotten.put(at, 0L);
+                    forgotten.add(at);
                 }
                 excuse(elsewhere);
             }
-            case Event.PutAside(_, var of, _, var to) -> forgotten.merge(of, to, Math::max);
+            case Event.PutAside(_, var of, var from, var to) -> {
+                listed(of).merge(from, to, Math::max);
+                if (!rolledBack.contains(of)) {
+                    forgotten.add(of);
+                }
+            }
             case Event.Persisted(var at, var frame) -> {
                 if (frame.first().replica().equals(at)) {
                     issued.put(at, frame.last());
@@ -160,16 +168,16 @@ final class P10Identity extends Checker {
                             has(view, gone),
                             gone,
                             kept));
-            forgotten.forEach((gone, listed) ->
+            forgotten.forEach(gone ->
                     check(
                             kept(gone, view) >= issued.getOrDefault(gone, 0L),
-                            "%s was forgotten with %d updates; %s has %d of them, %d were done again, and %d were listed",
+                            "%s was forgotten with %d updates; %s has %d of them, %d were done again, and %s were listed",
                             gone,
                             issued.getOrDefault(gone, 0L),
                             outcome.at(),
                             has(view, gone),
                             reissued(view, gone),
-                            listed));
+                            listed(gone)));
             check(
                     view.membership().members().equals(there),
                     "long after the faults stopped %s takes %s for members, but there are %s",
@@ -180,11 +188,21 @@ final class P10Identity extends Checker {
     }
 
     /// Up to where nothing is missing of what a replica did: it is in the view, reissued, or
-    /// listed.
+    /// listed. A listed range says nothing about the updates before it.
     private long kept(ReplicaId replica, View view) {
-        var listed = forgotten.getOrDefault(replica, 0L);
-        var upTo = Math.max(Math.max(has(view, replica), reissued(view, replica)), listed);
-        return orDoneBySomebodyElse(replica, orDoneOnceMore(replica, upTo, view), view);
+        var upTo = Math.max(has(view, replica), reissued(view, replica));
+        for (var before = -1L; before < upTo; ) {
+            before = upTo;
+            for (var last : listed(replica).headMap(upTo + 1, true).values()) {
+                upTo = Math.max(upTo, last);
+            }
+            upTo = orDoneBySomebodyElse(replica, orDoneOnceMore(replica, upTo, view), view);
+        }
+        return upTo;
+    }
+
+    private TreeMap<Long, Long> listed(ReplicaId replica) {
+        return listed.computeIfAbsent(replica, _ -> new TreeMap<>());
     }
 
     /// Up to where nothing is missing of a replica that was kept up to `kept`: its successor may

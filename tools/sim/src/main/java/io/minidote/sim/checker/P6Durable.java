@@ -40,7 +40,8 @@ final class P6Durable extends Checker {
 
     private void judge(Event event) {
         switch (event) {
-            case Event.SectionAppended(var at, var tagged) -> writes.logged(at, tagged);
+            case Event.Appended(var at, var tagged) -> writes.logged(at, tagged);
+            case Event.Holds(var at, var heads) -> writes.holds(at, heads);
             case Event.Answered(var at, _, Response.Updated(var clock, _), _) -> {
                 answered.merge(at, clock, VectorClock::join);
                 writes.answered(at, clock);

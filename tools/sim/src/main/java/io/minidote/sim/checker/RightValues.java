@@ -21,6 +21,11 @@ final class RightValues extends Checker {
     }
 
     @Override
+    public boolean judgesForks() {
+        return true;
+    }
+
+    @Override
     public void on(Event event) {
         try {
             judge(event);
@@ -33,7 +38,8 @@ final class RightValues extends Checker {
         switch (event) {
             case Event.Ran(var client, var request, var execution) ->
                     model.ran(client, request, execution);
-            case Event.SectionAppended(var at, var tagged) -> model.logged(at, tagged);
+            case Event.Appended(var at, var tagged) -> model.logged(at, tagged);
+            case Event.Holds(var at, var heads) -> model.holds(at, heads);
             case Event.Answered(var at, var request, Response.Updated(var clock, _), _) ->
                     model.acknowledged(at, request.number(), clock);
             case Event.Published(var at, var view) -> count(model.compareChanged(at, view));
@@ -41,7 +47,8 @@ final class RightValues extends Checker {
                     count(model.compareAll(at, view));
             case Event.Healed(var outcomes) -> compare(outcomes);
             case Event.Ended(var outcomes) -> compare(outcomes);
-            case Event.Started(var at, _, var recovered, _) -> model.started(at, recovered);
+            case Event.ForkEnded ended -> compare(ended.outcomes());
+            case Event.Started started -> model.started(started.at());
             case Event.PutAside(_, var of, var from, var to) -> model.listed(of, from, to);
             case Event.MayEvict(var buckets) -> model.removals().mayEvict(buckets);
             case Event.ClockChanged() -> model.removals().clockJumped();

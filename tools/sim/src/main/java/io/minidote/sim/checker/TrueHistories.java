@@ -10,6 +10,8 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.replica.Faults;
+import io.minidote.sim.model.Mismatch;
+import io.minidote.sim.model.Pasts;
 import io.minidote.state.Digest;
 import io.minidote.state.StrongFact;
 import io.minidote.transaction.Transaction;
@@ -25,8 +27,9 @@ import java.util.Set;
 ///
 /// Looked at: each transaction in a log has seen the stable events of that replica, and has the
 /// time that its origin gave it. A frame behind another disk's frame has not, because it holds only
-/// the difference. After a fork all nodes are members, have equal data and report nothing. They
-/// have each acknowledged write of a surviving disk once, unless it is listed.
+/// the difference. The replica has the very transactions that it depends on ([Pasts]). After a fork
+/// all nodes are members, have equal data and report nothing. They have each acknowledged write of
+/// a surviving disk once, unless it is listed.
 public final class TrueHistories extends Checker {
 
     private static final Bytes BUCKET = Bytes.of("forks");
@@ -45,7 +48,9 @@ public final class TrueHistories extends Checker {
         }
     }
 
-    /// The replicas that have run. A group is none: a run tells only its first entry for each dot.
+    private final Pasts pasts = new Pasts();
+
+    /// The replicas that have run. A group has no log of its own: its members log what it decides.
     private final Set<ReplicaId> authors = new HashSet<>();
 
     private final Set<Version> written = new HashSet<>();
@@ -69,6 +74,14 @@ public final class TrueHistories extends Checker {
 
     @Override
     public void on(Event event) {
+        try {
+            judge(event);
+        } catch (Mismatch mismatch) {
+            check(false, "%s", String.valueOf(mismatch.getMessage()));
+        }
+    }
+
+    private void judge(Event event) {
         switch (event) {
             case Event.Started started -> {
                 if (!started.at().name().equals(StrongFact.GROUP_NAME)) {
@@ -78,6 +91,7 @@ public final class TrueHistories extends Checker {
             }
             case Event.Published(var at, var view) -> stable.put(at, view.stable());
             case Event.Appended(var at, var tagged) -> appended(at, tagged);
+            case Event.Holds(var at, var heads) -> pasts.holds(at, heads);
             case Event.Measured measured -> findings.put(measured.at(), measured.status().faults());
             case Event.PutAside entry -> listed.add(entry);
             case Event.Cloned _ -> hasFork = true;
@@ -108,6 +122,7 @@ public final class TrueHistories extends Checker {
                     at,
                     tagged.first());
         }
+        pasts.logged(at, tagged);
     }
 
     private void remember(Tagged<Transaction> tagged) {

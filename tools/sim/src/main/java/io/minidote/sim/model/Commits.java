@@ -1,10 +1,13 @@
 package io.minidote.sim.model;
 
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.state.StrongFact;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -13,13 +16,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /// All transactions of a run, and those that a clock stands for.
 ///
-/// A dot may have several versions: a crash or a rollback lets a replica issue it again. A replica
-/// holds the version that it has logged last. If it has logged none, it has got one with the state
-/// of a peer: the latest that has left its origin.
+/// A dot may have several versions: a crash, a rollback or a clone lets a replica issue it again.
+/// The data of each replica is followed by its commits, so the versions stay apart.
 final class Commits {
 
     private record Name(String node, long last, HybridTime time) {}
@@ -28,15 +29,16 @@ final class Commits {
         final Commit commit;
         final Tagged<Transaction> logged;
 
-        /// The sequence number of the latest append at each replica.
-        final Map<ReplicaId, Long> appended = new HashMap<>(); // never iterated
+        /// The time of its frame, which may have several sections.
+        final HybridTime frameTime;
 
-        /// That of the latest append at another replica than its origin.
+        /// The sequence number of the latest append at another replica than its origin.
         long spread;
 
-        Version(Commit commit, Tagged<Transaction> logged) {
+        Version(Commit commit, Tagged<Transaction> logged, HybridTime frameTime) {
             this.commit = commit;
             this.logged = logged;
+            this.frameTime = frameTime;
         }
 
         /// Its origin can only get it back from a peer. Otherwise that issues another version.
@@ -45,6 +47,17 @@ final class Commits {
         }
     }
 
+    /// Gets each section of a frame that a replica logs.
+    interface Listener {
+        /// @param isNew whether no log has had it before
+        void logged(Commit commit, Tagged<Transaction> section, boolean isNew);
+    }
+
+    /// Of two versions that nothing else tells apart, a peer has the one that has left its origin.
+    private static final Comparator<Version> LIKELIER =
+            Comparator.<Version>comparingLong(it -> it.spread)
+                    .thenComparingInt(it -> it.commit.number);
+
     private final List<Commit> all = new ArrayList<>();
 
     /// By their last dots.
@@ -52,36 +65,71 @@ final class Commits {
 
     private final Map<Name, Commit> originals = new HashMap<>(); // never iterated
 
+    /// The numbers of the commits in the data of each replica.
+    private final Map<ReplicaId, BitSet> held = new HashMap<>(); // never iterated
+
     private long appends;
 
-    /// Notes that a replica logs a transaction.
+    /// Notes that a replica logs a frame. A group has no data: its entries count at its members.
+    void add(ReplicaId at, Tagged<Transaction> frame, Listener listener) {
+        if (at.name().equals(StrongFact.GROUP_NAME)) {
+            return;
+        }
+        for (var section : Sections.split(frame)) {
+            var known = versions.computeIfAbsent(section.last(), _ -> new ArrayList<>(1));
+            var old = known.reversed().stream().filter(it -> it.isLoggedAgain(at, section)).findFirst();
+            var version = old.orElseGet(() -> new Version(add(at, section), section, frame.time()));
+            if (old.isEmpty()) {
+                known.add(version);
+            }
+            if (!at.equals(section.first().replica())) {
+                version.spread = ++appends;
+            }
+            held(at).set(version.commit.number);
+            listener.logged(version.commit, section, old.isEmpty());
+        }
+    }
+
+    private Commit add(ReplicaId at, Tagged<Transaction> tagged) {
+        var time =
+                tagged.payload() instanceof Transaction.Reissued reissued
+                        ? reissued.time()
+                        : tagged.time();
+        var seen = covered(at, tagged.seen());
+        var commit = add(tagged.first(), tagged.last(), time, seen, covered(at, tagged.after()));
+        link(commit, tagged.payload());
+        return commit;
+    }
+
+    /// Notes that a replica starts, or has merged a state.
     ///
-    /// @return empty if some log has had it before
-    Optional<Commit> add(ReplicaId at, Tagged<Transaction> tagged) {
-        var known = versions.computeIfAbsent(tagged.last(), _ -> new ArrayList<>(1));
-        var version =
-                known.reversed().stream()
-                        .filter(it -> it.isLoggedAgain(at, tagged))
-                        .findFirst()
-                        .orElse(null);
-        var isNew = version == null;
-        if (version == null) {
-            var time =
-                    tagged.payload() instanceof Transaction.Reissued reissued
-                            ? reissued.time()
-                            : tagged.time();
-            var seen = covered(at, tagged.seen());
-            var delivered = covered(at, tagged.after());
-            version =
-                    new Version(add(tagged.first(), tagged.last(), time, seen, delivered), tagged);
-            known.add(version);
-            link(version.commit, tagged.payload());
-        }
-        version.appended.put(at, ++appends);
-        if (!at.equals(tagged.first().replica())) {
-            version.spread = appends;
-        }
-        return isNew ? Optional.of(version.commit) : Optional.empty();
+    /// @param heads the last frame of each origin in its data
+    /// @return the commits with which these frames end
+    List<Commit> holds(ReplicaId at, Map<ReplicaId, Head> heads) {
+        var last = new ArrayList<Commit>();
+        heads.forEach((origin, head) -> {
+            if (head.counter() > 0) {
+                last.add(commit(at, new Dot(origin, head.counter()), head.time()));
+            }
+        });
+        var data = held(at);
+        data.clear();
+        last.forEach(commit -> data.or(commit.delivered));
+        return last;
+    }
+
+    private Commit commit(ReplicaId at, Dot last, HybridTime time) {
+        return versions.getOrDefault(last, List.of()).stream()
+                .filter(it -> it.frameTime.equals(time))
+                .max(LIKELIER)
+                .orElseThrow(() ->
+                        new Mismatch("%s has %s of %s, which no log has had", at, last, time))
+                .commit;
+    }
+
+    /// The numbers of the commits in the data of a replica.
+    BitSet held(ReplicaId at) {
+        return held.computeIfAbsent(at, _ -> new BitSet());
     }
 
     /// A reissue names the last counter and the time of its original. The updates of a copy get
@@ -140,14 +188,14 @@ final class Commits {
         return covered;
     }
 
-    private static Version held(ReplicaId holder, List<Version> known) {
-        return known.size() == 1
-                ? known.getFirst()
-                : Collections.max(
-                        known,
-                        Comparator.<Version>comparingLong(
-                                        it -> it.appended.getOrDefault(holder, 0L))
-                                .thenComparingLong(it -> it.spread)
-                                .thenComparingInt(it -> it.commit.number));
+    private Version held(ReplicaId holder, List<Version> known) {
+        if (known.size() == 1) {
+            return known.getFirst();
+        }
+        var data = held(holder);
+        return Collections.max(
+                known,
+                Comparator.<Version, Boolean>comparing(it -> data.get(it.commit.number))
+                        .thenComparing(LIKELIER));
     }
 }

@@ -1,10 +1,12 @@
 package io.minidote.sim.model;
 
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.transaction.Transaction;
 import java.util.BitSet;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,13 +23,23 @@ public final class Durability {
 
     private final BitSet lost = new BitSet();
 
-    public void logged(ReplicaId at, Tagged<Transaction> tagged) {
-        commits.add(at, tagged)
-                .filter(commit -> !commit.isReissue())
-                .filter(_ ->
-                        tagged.payload().effects().stream()
-                                .anyMatch(it -> !Model.isReserved(it.key().bucket())))
-                .ifPresent(commit -> writes.set(commit.number));
+    public void logged(ReplicaId at, Tagged<Transaction> frame) {
+        commits.add(
+                at,
+                frame,
+                (commit, section, isNew) -> {
+                    if (isNew
+                            && !commit.isReissue()
+                            && section.payload().effects().stream()
+                                    .anyMatch(it -> !Model.isReserved(it.key().bucket()))) {
+                        writes.set(commit.number);
+                    }
+                });
+    }
+
+    /// A replica starts, or has merged a state.
+    public void holds(ReplicaId at, Map<ReplicaId, Head> heads) {
+        var _ = commits.holds(at, heads);
     }
 
     /// A replica has answered an update with this clock.

@@ -1,6 +1,7 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -74,17 +75,30 @@ public final class Model {
         request.ifPresent(it -> byRequest.computeIfAbsent(it, _ -> new ArrayList<>()).add(attempt));
     }
 
-    /// A replica starts with the events of this clock.
-    public void started(ReplicaId at, VectorClock recovered) {
+    /// A replica is about to start, or has merged a state.
+    ///
+    /// @param heads the last frame of each origin in its data
+    public void holds(ReplicaId at, Map<ReplicaId, Head> heads) {
+        var _ = commits.holds(at, heads);
+    }
+
+    public void started(ReplicaId at) {
         byDot.forEach((dot, attempts) ->
                 attempts.removeIf(it -> dot.replica().equals(at) && !it.execution.isStrong()));
-        removals.started(at, recovered);
+        removals.started(at);
         compared.remove(at);
     }
 
-    /// A replica logs a transaction of one request, its own or another's.
-    public void logged(ReplicaId at, Tagged<Transaction> tagged) {
-        commits.add(at, tagged).ifPresent(commit -> add(commit, tagged.payload(), tagged.seen()));
+    /// A replica logs a frame, its own or another's.
+    public void logged(ReplicaId at, Tagged<Transaction> frame) {
+        commits.add(
+                at,
+                frame,
+                (commit, section, isNew) -> {
+                    if (isNew) {
+                        add(commit, section.payload(), section.seen());
+                    }
+                });
     }
 
     private void add(Commit commit, Transaction transaction, VectorClock seen) {

@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
@@ -97,10 +96,10 @@ public final class Removals {
         rightMillis = millis;
     }
 
-    /// A replica starts, and the own updates beyond this clock have never happened.
-    public void started(ReplicaId at, VectorClock recovered) {
-        Predicate<Commit> isLost =
-                it -> it.first.replica().equals(at) && !recovered.contains(it.first);
+    /// A replica starts, and the own updates that its data lacks have never happened.
+    public void started(ReplicaId at) {
+        var held = commits.held(at);
+        Predicate<Commit> isLost = it -> it.first.replica().equals(at) && !held.get(it.number);
         collected.removeIf(each -> isLost.test(each.commit));
         extensions.values().forEach(each -> each.removeIf(isLost));
         if (told.containsKey(at)) {
