@@ -2,8 +2,6 @@ package io.minidote.sim;
 
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Head;
-import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.UpdateFailed;
@@ -15,45 +13,28 @@ import io.minidote.life.Work;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
-import io.minidote.replica.CallId;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
-import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
-import io.minidote.sim.checker.NothingUntold;
 import io.minidote.sim.link.ComparisonTraffic;
 import io.minidote.sim.random.Chance;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
-import io.minidote.storage.DiskFull;
-import io.minidote.storage.LogOptions;
 import io.minidote.storage.OperationLog;
-import io.minidote.storage.Progress;
-import io.minidote.storage.Snapshots;
 import io.minidote.storage.StateFiles;
 import io.minidote.storage.SyncMode;
 import io.minidote.storage.UnsharedUpdates;
-import io.minidote.storage.side.ReportsFile;
-import io.minidote.storage.side.TimeFloorFile;
-import io.minidote.turn.PendingCall;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
 
 /// A running replica with its log and its snapshots, from a start to the crash that ends it.
 ///
@@ -73,17 +54,6 @@ final class RunningNode {
     /// Probability of a request for the status after a step, in percent.
     private static final int PROBES = 20;
 
-    private record RequestNumber(long value) implements CallId {}
-
-    /// Requests of the checkers.
-    private enum Probe implements CallId {
-        PROBE
-    }
-
-    private record Listening(Predicate<WatchEvent> listener) implements CallId {}
-
-    private record Waiting(Event.Request request, Asker asker) {}
-
     private final SimulatedNode node;
     private final ReplicaId self;
     private final Run run;
@@ -96,8 +66,8 @@ final class RunningNode {
     private final NodeDisk disk;
     final ComparisonTraffic comparisons;
     private final Deque<Input> inbox = new ArrayDeque<>();
-    private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
-    private final Map<Long, Predicate<WatchEvent>> listeners = new HashMap<>();
+    final NodeRequests requests;
+    private final SideFiles sideFiles;
 
     /// The inputs for the first step that the disk has given.
     private final List<Input> found = new ArrayList<>();
@@ -121,7 +91,7 @@ final class RunningNode {
     Optional<NodeGroup> group = Optional.empty();
 
     /// Empty in a run without [Feature#BUSY_WRITER].
-    private Optional<BusyWriter> writer = Optional.empty();
+    private final Optional<BusyWriter> writer;
 
     /// Empty in a run without [Feature#CHANGE_FEED].
     private Optional<FeedFollower> follower = Optional.empty();
@@ -153,28 +123,24 @@ final class RunningNode {
     /// The number of actions until it crashes; negative for never.
     private int crashIn = -1;
 
-    private RunningNode(
-            SimulatedNode node,
-            Settings settings,
-            Subject subject,
-            Disk folder,
-            OperationLog log,
-            NodePoints points,
-            Snapshots snapshots,
-            Map<ReplicaId, Head> heads)
+    private RunningNode(SimulatedNode node, Subject.Maker maker, Disk folder, Recovery recovery)
             throws IOException {
         this.node = node;
-        this.settings = settings;
-        this.subject = subject;
         this.folder = folder;
-        this.log = log;
-        this.points = points;
+        settings = recovery.settings();
+        subject = recovery.subject();
+        log = recovery.log();
+        points = recovery.points();
+        var snapshots = recovery.snapshots();
         self = node.self();
         run = node.run();
         network = node.network();
         syncsLate = settings.isEdge() && Feature.EDGES.chance(settings.freshCluster()).percent(50);
         chance = node.chance();
-        disk = new NodeDisk(node, settings, log, snapshots, heads, this::take);
+        disk = new NodeDisk(node, settings, log, snapshots, recovery.heads(), this::take);
+        sideFiles = new SideFiles(run, self, folder);
+        writer = run.has(Feature.BUSY_WRITER) ? Optional.of(new BusyWriter(run, maker, Feature.BUSY_WRITER.chance(settings.freshCluster()))) : Optional.empty();
+        requests = new NodeRequests(node, this, writer);
         lanes = new TransferLanes(node, this, new Chance(settings.freshCluster()).split());
         transfers = new StateFiles(snapshots, self, CHUNK_BYTES, lanes);
         revisits = new Revisits(run, self, folder, log, snapshots);
@@ -235,61 +201,9 @@ final class RunningNode {
     static RunningNode start(
             SimulatedNode node, Subject.Maker maker, Disk disk, long freshCluster, long salt)
             throws IOException {
-        var snapshots = Snapshots.open(disk);
-        var stored =
-                snapshots.newest(
-                        OperationLog.replayableFrom(disk),
-                        broken -> {
-                            node.run().tally.add(Count.SNAPSHOT_PASSED_OVER);
-                            node.found(broken);
-                        },
-                        Progress.SILENT);
-        var room = new Chance(freshCluster).split();
-        var layout =
-                node.run().has(Feature.MERGES_IN_PLACE)
-                        ? node.layout().within(_ -> room.percent(60))
-                        : node.layout();
-        var saved =
-                stored.isPresent()
-                        ? NodeDisk.read(node, stored.get(), layout)
-                        : SavedState.nothing(layout);
-        if (stored.isPresent()) {
-            node.run().tally.add(Count.STARTED_FROM_SNAPSHOT);
-        }
-        var settings = SmallSettings.of(node, freshCluster, salt);
-        var subject = maker.make(node.self(), settings, node.altered(saved));
-        var heads = new HashMap<>(saved.heads());
-        var points = new NodePoints(node, subject, disk, saved.appends());
-        var log =
-                OperationLog.open(
-                        disk,
-                        new LogOptions(
-                                NodeDisk.segmentBytes(node.run()),
-                                node.sync.mode(),
-                                salt,
-                                node.clock()::now),
-                        saved.appends(),
-                        saved.view().clock(),
-                        frame -> {
-                            node.run().tell(new Event.Replayed(node.self(), frame));
-                            heads.put(
-                                    frame.first().replica(),
-                                    Head.of(NodeDisk.decode(frame, heads)));
-                            subject.replay(frame);
-                            points.replayed();
-                        },
-                        Progress.SILENT);
-        node.run().tell(new Event.Holds(node.self(), heads));
-        points.open(log);
-        var life = new RunningNode(node, settings, subject, disk, log, points, snapshots, heads);
-        if (node.run().has(Feature.BUSY_WRITER)) {
-            life.writer =
-                    Optional.of(
-                            new BusyWriter(
-                                    node.run(), maker, Feature.BUSY_WRITER.chance(freshCluster)));
-        }
-        ReportsFile.read(disk).map(Input.ReportsFound::new).ifPresent(life.found::add);
-        TimeFloorFile.read(disk).map(Input.TimeFloorFound::new).ifPresent(life.found::add);
+        var recovery = Recovery.of(node, maker, disk, freshCluster, salt);
+        var life = new RunningNode(node, maker, disk, recovery);
+        life.found.addAll(life.sideFiles.read());
         life.transfers.find().ifPresent(life.found::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
@@ -316,7 +230,7 @@ final class RunningNode {
 
     /// Whether nothing waits for the replica or its disk.
     boolean isIdle() {
-        return !hasWork() && disk.isSynced() && waiting.isEmpty();
+        return !hasWork() && disk.isSynced() && requests.areAnswered();
     }
 
     private boolean hasWork() {
@@ -342,14 +256,6 @@ final class RunningNode {
         }
     }
 
-    /// Reports all unanswered requests as lost.
-    void lose() {
-        for (var each : waiting.values()) {
-            run.tally.add(Count.ANSWER_LOST);
-            each.asker().lost();
-        }
-    }
-
     private void trace(String what, Object value, long fingerprint) {
         run.trace.step(node.name(), what, value, fingerprint);
     }
@@ -366,27 +272,6 @@ final class RunningNode {
             inbox.add(input);
         }
         schedule();
-    }
-
-    void ask(Event.Request request, BiFunction<CallId, Instant, Input.Request> input, Asker asker) {
-        trace("asked", request, request.number());
-        run.tell(new Event.Asked(self, request));
-        if (request.kind() == Event.Kind.READ && request.covered()) {
-            var answer = new Response.Covered(published);
-            run.tell(new Event.Answered(self, request, answer, published));
-            asker.answered(answer);
-            return;
-        }
-        waiting.put(request.number(), new Waiting(request, asker));
-        var number = new RequestNumber(request.number());
-        var id = writer.map(busy -> busy.call(request.session(), it -> reply(number, it)));
-        take(run.recorded(request, input.apply(id.orElse(number), request.deadline())));
-    }
-
-    void watch(VectorClock clock, Instant deadline, Predicate<WatchEvent> listener) {
-        take(
-                new Input.Watch(
-                        new Listening(listener), clock, deadline, List.of(NothingUntold.WATCHED)));
     }
 
     // ---- stepping ------------------------------------------------------------------------------
@@ -504,7 +389,7 @@ final class RunningNode {
             }
         }
         if (chance.percent(PROBES)) {
-            inputs.add(new Input.Inspect(Probe.PROBE));
+            inputs.add(NodeRequests.PROBE);
         }
         if (writer.isEmpty()) {
             inputs.forEach(this::note);
@@ -604,8 +489,8 @@ final class RunningNode {
     private void carryOut(Action action) throws IOException {
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
-            case Action.StoreReports(var reports) -> store(reports);
-            case Action.StoreTimeFloor(var floor) -> store(floor);
+            case Action.StoreReports(var reports) -> sideFiles.store(reports);
+            case Action.StoreTimeFloor(var floor) -> sideFiles.store(floor);
             case Action.MarkTime(var mark) -> revisits.mark(mark);
             case Action.Publish(var view) -> {
                 trace("publishes", view.clock(), view.clock().hashCode());
@@ -618,12 +503,7 @@ final class RunningNode {
                 run.tell(new Event.Sent(self, envelope));
                 network.send(node.name(), peer, envelope);
             }
-            case Action.Reply(SimulatedDoor.Call(var then), var response) -> then.accept(response);
-            case Action.Reply(PendingCall to, var response) -> {
-                writer.ifPresent(busy -> busy.noteAnswer(response));
-                to.answer(response);
-            }
-            case Action.Reply(var to, var response) -> reply(to, response);
+            case Action.Reply(var to, var response) -> requests.reply(to, response);
             case Action.Announce(var announcements) -> {
                 trace("announces", announcements, announcements.size());
                 run.tally.add(Count.ANNOUNCED);
@@ -633,13 +513,7 @@ final class RunningNode {
                 trace("notifies", notices, notices.size());
                 follower.ifPresent(it -> it.hear(notices));
             }
-            case Action.Tell(var watch, var event) -> {
-                trace("tells", event, watch);
-                if (listeners.containsKey(watch) && !listeners.get(watch).test(event)) {
-                    listeners.remove(watch);
-                    take(new Input.Unwatch(watch));
-                }
-            }
+            case Action.Tell(var watch, var event) -> requests.tell(watch, event);
             case Action.Fetch(var fetch) ->
                     later(chance.between(50, 5_000), () -> disk.fetch(fetch));
             case Action.Hash(var job) -> comparisons.run(job);
@@ -710,23 +584,6 @@ final class RunningNode {
         return result;
     }
 
-    private void store(NavigableMap<ReplicaId, Stability.Report> reports) throws IOException {
-        try {
-            ReportsFile.write(folder, reports);
-        } catch (DiskFull _) {
-            // Later reports cover these.
-        }
-    }
-
-    private void store(Instant floor) throws IOException {
-        try {
-            TimeFloorFile.write(folder, floor);
-            run.tell(new Event.TimeFloorStored(self, floor));
-        } catch (DiskFull _) {
-            // The earlier floor stays.
-        }
-    }
-
     private void append(List<Frame> group) throws IOException {
         if (group.isEmpty()) {
             return;
@@ -756,7 +613,8 @@ final class RunningNode {
         }
     }
 
-    private void measured(Response response) {
+    /// Takes the answer to [NodeRequests#PROBE].
+    void measured(Response response) {
         if (response instanceof Response.Inspected(var status)) {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
@@ -772,47 +630,6 @@ final class RunningNode {
                             transfers.sending(),
                             disk.isBlockedAt(status.stable())));
         }
-    }
-
-    /// The response to the first of several updates: only that one has marks.
-    private static Response first(Response response) {
-        return response instanceof Response.UpdatedEach(var clock, var results)
-                ? results.getFirst() instanceof Response refused
-                        ? refused
-                        : new Response.Updated(clock, results.getFirst())
-                : response;
-    }
-
-    private void reply(CallId to, Response whole) {
-        var response = first(whole);
-
-        if (to == Probe.PROBE) {
-            measured(response);
-            return;
-        }
-        if (to instanceof Listening(var listener)) {
-            if (response instanceof Response.Watching(var watch)) {
-                listeners.put(watch, listener);
-            }
-            return;
-        }
-        Invariant.check(to instanceof RequestNumber, "nobody here asked as %s", to);
-        var answered =
-                Optional.ofNullable(waiting.remove(((RequestNumber) to).value()))
-                        .orElseThrow(() ->
-                                new IllegalStateException(
-                                        to + " was answered twice, now with " + response));
-        trace("answers", response, answered.request().number());
-        if (response instanceof Response.Updated
-                || response instanceof Response.Covered
-                || response instanceof Response.Opened) {
-            node.served();
-        }
-        if (writer.filter(busy -> busy.endsWithRefusedPart(whole)).isPresent()) {
-            run.tell(new Event.EndRefused(answered.request()));
-        }
-        run.tell(new Event.Answered(self, answered.request(), response, published));
-        answered.asker().answered(response);
     }
 
     boolean lacksDiskForState() {

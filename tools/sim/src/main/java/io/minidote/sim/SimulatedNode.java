@@ -443,7 +443,7 @@ final class SimulatedNode {
         running = Optional.empty();
         trace("stops", "", 0);
         run.tell(new Event.Stopped(self));
-        stopped.lose();
+        stopped.requests.lose();
         clock.wake();
         process.end();
     }
@@ -688,13 +688,13 @@ final class SimulatedNode {
                         known,
                         incarnation.shows(atLeast),
                         run.agenda.micros());
-        incarnation.ask(request, input, asker);
+        incarnation.requests.ask(request, input, asker);
     }
 
     /// Passes events after `clock` to `listener`, until the watch ends.
     void watch(VectorClock clock, Predicate<WatchEvent> listener) {
         running.ifPresent(
-                it -> it.watch(clock, this.clock.now().plus(Duration.ofSeconds(1)), listener));
+                it -> it.requests.watch(clock, this.clock.now().plus(Duration.ofSeconds(1)), listener));
     }
 
     /// Requests the status, so that the checkers see the view.
