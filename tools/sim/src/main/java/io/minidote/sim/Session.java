@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /// A client that reads and writes, moves from one node to another, and carries the clock of what it
 /// has seen.
@@ -33,7 +34,9 @@ final class Session {
     private static final int REPEATABLE = 4;
 
     /// An interactive transaction that this client has open.
-    private record Open(SimulatedNode at, ReplicaId replica, long transaction, VectorClock clock) {
+    ///
+    /// @param marks the number of marks in its view
+    private record Open(SimulatedNode at, ReplicaId replica, long transaction, VectorClock clock, long marks) {
 
         /// The clock that the answer must cover; empty if the transaction has ended with its
         /// replica. Its commit may then still be answered as an earlier request with the same id.
@@ -209,18 +212,31 @@ final class Session {
                     List.of(),
                     (id, _) -> new Input.Commit(id, transaction.transaction(), intent));
         } else {
-            var marks = List.of(workload.mark());
-            var intent = workload.intent(marks);
-            var unchanged =
-                    chance.percent(30)
-                            ? List.<Key<?, ?, ?>>of(workload.key())
-                            : List.<Key<?, ?, ?>>of();
-            ask(
-                    Event.Kind.COMMIT,
-                    transaction.covered(),
-                    marks,
-                    (id, _) -> new Input.Commit(id, transaction.transaction(), unchanged, intent));
+            commit(transaction);
         }
+    }
+
+    private void commit(Open transaction) {
+        var marks = List.of(workload.mark());
+        var intent = workload.intent(marks);
+        var unchanged =
+                chance.percent(30)
+                        ? List.<Key<?, ?, ?>>of(chance.percent(50) ? Mark.counter() : workload.key())
+                        : List.<Key<?, ?, ?>>of();
+        var passed =
+                new Event.WatchPassed(
+                        transaction.replica(), transaction.marks(), Mark.total(at.published()));
+        ask(
+                Event.Kind.COMMIT,
+                transaction.covered(),
+                Optional.empty(),
+                marks,
+                (id, _) -> new Input.Commit(id, transaction.transaction(), unchanged, intent),
+                response -> {
+                    if (response instanceof Response.Updated && unchanged.contains(Mark.counter())) {
+                        run.tell(passed);
+                    }
+                });
     }
 
     private void ask(
@@ -237,6 +253,16 @@ final class Session {
             Optional<RequestId> request,
             List<Mark> marks,
             BiFunction<CallId, Instant, Input.Request> input) {
+        ask(kind, atLeast, request, marks, input, _ -> {});
+    }
+
+    private void ask(
+            Event.Kind kind,
+            VectorClock atLeast,
+            Optional<RequestId> request,
+            List<Mark> marks,
+            BiFunction<CallId, Instant, Input.Request> input,
+            Consumer<Response> then) {
         unanswered++;
         var asked = at;
         asked.ask(
@@ -251,6 +277,7 @@ final class Session {
                 new Asker() {
                     @Override
                     public void answered(Response response) {
+                        then.accept(response);
                         take(asked, kind, marks, response);
                         goOn();
                     }
@@ -283,7 +310,7 @@ final class Session {
             case Response.Opened(var transaction, _, var view, _) -> {
                 run.tally.add(Count.OPENED);
                 look(view);
-                open = Optional.of(new Open(asked, asked.self(), transaction, view.clock()));
+                open = Optional.of(new Open(asked, asked.self(), transaction, view.clock(), Mark.total(view)));
             }
             case Response.Aborted() -> run.tally.add(Count.ABORTED);
             case Response.Watching _,

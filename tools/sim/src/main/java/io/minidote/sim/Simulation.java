@@ -88,6 +88,9 @@ public final class Simulation {
                         new DriftingClock(run.agenda, 0, Duration.ZERO),
                         run.has(Feature.DOCUMENTS),
                         furtherChanges());
+        if (run.has(Feature.FEW_OBJECTS)) {
+            workload.narrow(Feature.FEW_OBJECTS.chance(options.seed()).split().split());
+        }
         var clients = chance.between(options.replicas(), 2L * options.replicas());
         for (var client = 1; client <= clients; client++) {
             sessions.add(new Session(client, nodes, workload, run, chance.split()));
@@ -224,7 +227,7 @@ public final class Simulation {
 
     /// Leaves the clients of the run's features. Some clients begin when they are made.
     private void chooseClients() {
-        if (!run.has(Feature.MANY_SESSIONS)) {
+        if (!run.has(Feature.MANY_SESSIONS) && !run.has(Feature.FEW_OBJECTS)) {
             sessions.stream().skip(run.is(Setup.Kind.ONLY_CACHE) ? 0 : 1).forEach(Session::stop);
         }
         if (!run.has(Feature.QUEUES)) {

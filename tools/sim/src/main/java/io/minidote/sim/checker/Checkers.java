@@ -38,6 +38,7 @@ public final class Checkers {
                 new TrueHistories(),
                 new NoFalseAlarm(),
                 new FaultIsNoticed(),
+                new WatchedKeysStay(),
                 new NothingUntold(),
                 new CopyEndsEqual(),
                 new RightTime(),

@@ -230,6 +230,12 @@ public sealed interface Event {
     /// @param request its number, if the answer to that request is about these operations
     record Ran(String client, OptionalLong request, Execution execution) implements Event {}
 
+    /// A transaction that watched the counter of marks has been committed.
+    ///
+    /// @param opened the counter in its view
+    /// @param asked the counter at its replica when the commit was sent
+    record WatchPassed(ReplicaId at, long opened, long asked) implements Event {}
+
     record Asked(ReplicaId at, Request request) implements Event {}
 
     /// @param published what reads see when the answer arrives

@@ -15,8 +15,8 @@ import java.util.Set;
 /// One dot never has two payloads, over all logs and all messages of a run.
 ///
 /// Updates that a crash took from a log before any other replica could have seen them do not count:
-/// their dots are issued again. An edge keeps its id after every crash, so it must not even report
-/// an own event before that is synced.
+/// their dots are issued again. So a replica must not send an own event before that is persisted,
+/// or even report it.
 final class OneDotOnePayload extends Checker {
 
     /// A report of an edge on which its later reports can be based.
@@ -26,7 +26,7 @@ final class OneDotOnePayload extends Checker {
 
     private final Set<String> edges = new HashSet<>();
 
-    /// The number of own events that each edge has synced.
+    /// The number of own events that each replica has synced.
     private final Map<ReplicaId, Long> synced = new HashMap<>();
 
     private final Map<Greeting, ReportState> greetings = new HashMap<>();
@@ -48,9 +48,7 @@ final class OneDotOnePayload extends Checker {
                 look(frame);
             }
             case Event.Sent(var at, var envelope) -> {
-                if (edges.contains(at.name())) {
-                    requireSynced(at, envelope.message());
-                }
+                requireSynced(at, envelope.message());
                 if (envelope.message() instanceof PeerMessage.Updates(_, var sent, _, _, _)) {
                     sent.forEach(this::look);
                 }
@@ -59,22 +57,22 @@ final class OneDotOnePayload extends Checker {
         }
     }
 
-    private void requireSynced(ReplicaId edge, PeerMessage message) {
+    private void requireSynced(ReplicaId at, PeerMessage message) {
         var named =
                 switch (message) {
-                    case PeerMessage.Updates updates -> last(edge, updates.frames());
-                    case PeerMessage.Brief brief -> last(edge, brief.frames());
-                    case PeerMessage.Hello hello -> hello.clock().get(edge);
-                    case PeerMessage.Delivered report -> report.clock().get(edge);
-                    case PeerMessage.Report report -> read(edge, report).clock().get(edge);
-                    case PeerMessage.Contacts contacts -> contacts.clock().get(edge);
+                    case PeerMessage.Updates updates -> last(at, updates.frames());
+                    case PeerMessage.Brief brief -> last(at, brief.frames());
+                    case PeerMessage.Hello hello -> hello.clock().get(at);
+                    case PeerMessage.Delivered report -> report.clock().get(at);
+                    case PeerMessage.Report report when edges.contains(at.name()) -> read(at, report).clock().get(at);
+                    case PeerMessage.Contacts contacts -> contacts.clock().get(at);
                     default -> 0;
                 };
         require(
-                named <= synced.getOrDefault(edge, 0L),
-                "the edge %s has synced %s own events, and sends %s",
-                edge,
-                synced.getOrDefault(edge, 0L),
+                named <= synced.getOrDefault(at, 0L),
+                "%s has synced %s own events, and sends %s",
+                at,
+                synced.getOrDefault(at, 0L),
                 message);
     }
 

@@ -1,9 +1,12 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Response;
 import io.minidote.state.Move;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// Every queue, buffer, window and log has a limit with a name, and the member that blocks pruning
 /// is named.
@@ -27,6 +30,11 @@ final class P11Bounded extends Checker {
     /// Whether a hold lasts in the latest view of each replica, or may have ended with it.
     private final Map<ReplicaId, Boolean> holding = new HashMap<>();
 
+    /// The limit of each replica that evicts nothing.
+    private final Map<ReplicaId, Long> memory = new HashMap<>();
+
+    private final Set<ReplicaId> probed = new HashSet<>();
+
     P11Bounded() {
         super("P11 bounded");
     }
@@ -44,6 +52,8 @@ final class P11Bounded extends Checker {
                             at,
                             !view.move().equals(moves.put(at, view.move()))
                                     || !view.move().takesWrites());
+            case Event.Probed probe -> look(probe);
+            case Event.MemoryLimited(var at, _) -> memory.remove(at);
             case Event.Measured measured -> look(measured);
             case Event.Pruned(var at, var bytes, var most, var heldBack, var retention) -> {
                 within(at, "log.retention.bytes: for others", heldBack, retention);
@@ -53,10 +63,23 @@ final class P11Bounded extends Checker {
         }
     }
 
+    /// The first probe of a replica adds data, so a full replica must refuse it.
+    private void look(Event.Probed probe) {
+        var max = memory.get(probe.at());
+        if (probed.add(probe.at())
+                && max != null
+                && probe.answer().orElse(null) instanceof Response.Updated) {
+            within(probe.at(), "memory.max, and the probes of others,", probe.weight(), max + P8Available.ROOM);
+        }
+    }
+
     private void look(Event.Measured measured) {
         var at = measured.at();
         var status = measured.status();
         var limits = measured.settings().limits();
+        if (!measured.settings().eviction().isOn()) {
+            memory.put(at, measured.settings().memory().max());
+        }
         long held = holding.getOrDefault(at, false) ? writes.getOrDefault(at, 0) : 0;
         within(at, "limit.waiting", status.waitingBytes(), limits.waitingBytes());
         within(

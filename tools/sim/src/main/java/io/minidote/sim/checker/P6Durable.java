@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Response;
@@ -11,7 +12,7 @@ import java.util.Map;
 
 /// Acknowledged updates survive a crash.
 ///
-/// Looked at: what a replica has after a restart, against everything it had ever answered before;
+/// Looked at: each view, against the frames that are on disk; what a replica has after a restart, against everything it had ever answered before;
 /// and in the end, at every replica, every acknowledged transaction. Of a lost disk, what no other
 /// disk had is excused, and what a forgotten replica did alone and an operator is told of.
 /// [RightValues] requires the values of the transactions that a replica has.
@@ -19,6 +20,9 @@ final class P6Durable extends Checker {
 
     /// The clocks of all that each replica has answered.
     private final Map<ReplicaId, VectorClock> answered = new HashMap<>();
+
+    /// The events that the log of each replica has persisted.
+    private final Map<ReplicaId, VectorClock> persisted = new HashMap<>();
 
     private final Durability writes = new Durability();
 
@@ -42,6 +46,17 @@ final class P6Durable extends Checker {
         switch (event) {
             case Event.Appended(var at, var tagged) -> writes.logged(at, tagged);
             case Event.Holds(var at, var heads) -> writes.holds(at, heads);
+            case Event.Adopted(var at, var clock) -> persisted.put(at, clock);
+            case Event.Persisted(var at, var frame) ->
+                    persisted.put(
+                            at, onDisk(at).with(new Dot(frame.first().replica(), frame.last())));
+            case Event.Published(var at, var view) ->
+                    require(
+                            onDisk(at).covers(view.clock()),
+                            "%s shows %s, and its disk has only %s",
+                            at,
+                            view.clock(),
+                            onDisk(at));
             case Event.Answered(var at, _, Response.Updated(var clock, _), _) -> {
                 answered.merge(at, clock, VectorClock::join);
                 writes.answered(at, clock);
@@ -51,6 +66,7 @@ final class P6Durable extends Checker {
             case Event.Answered(var at, _, Response.Opened(_, _, var view, _), _) ->
                     answered.merge(at, view.clock(), VectorClock::join);
             case Event.Started(var at, var before, var recovered, var fresh) -> {
+                persisted.put(at, recovered);
                 if (!fresh) {
                     var promised = answered.getOrDefault(before, VectorClock.EMPTY);
                     check(
@@ -73,6 +89,10 @@ final class P6Durable extends Checker {
             case Event.Ended(var outcomes) -> compare(outcomes);
             default -> {}
         }
+    }
+
+    private VectorClock onDisk(ReplicaId at) {
+        return persisted.getOrDefault(at, VectorClock.EMPTY);
     }
 
     /// What only a lost disk had is gone, and with it what only a disk had that was set aside after

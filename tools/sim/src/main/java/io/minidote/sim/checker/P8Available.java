@@ -26,7 +26,7 @@ public final class P8Available extends Checker {
     public static final String CACHE = "cache";
 
     /// More than the weight of a probe.
-    private static final long ROOM = 1_000;
+    static final long ROOM = 1_000;
 
     /// For each running replica, the first write that it has taken. Earlier requests may have been
     /// refused before.

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The requests of clients: any operation of any type in the catalogue on a few keys, so that
 /// replicas conflict, and marks that the checkers recognise.
@@ -51,6 +52,7 @@ public final class Workload {
     /// remembered seeds, so a later type gets seeds of its own.
     private static final List<DataTypes.Entry> DRAWN = DataTypes.ALL.subList(0, 19);
 
+    private static final int FEW_TYPES = 3;
     private static final int MOST_CHANGES = 4;
     private static final int RECENT = 12;
 
@@ -59,6 +61,8 @@ public final class Workload {
     private final List<Mark> recent = new ArrayList<>();
     private final boolean hasDocuments;
     private final UnaryOperator<Intent> withFurther;
+    private List<DataTypes.Entry> types = DRAWN;
+    private List<Bytes> keys = KEYS;
     private int items;
     private int marks;
     private int contested;
@@ -74,6 +78,13 @@ public final class Workload {
         this.hasDocuments = hasDocuments;
         this.chance = chance;
         this.clock = clock;
+    }
+
+    /// Changes only few objects from now on. Spread over all types, an object rarely gets two
+    /// concurrent updates in a run.
+    public void narrow(Chance choice) {
+        types = Stream.generate(() -> choice.pick(DRAWN)).distinct().limit(FEW_TYPES).toList();
+        keys = KEYS.subList(0, 1);
     }
 
     /// A new mark, used once.
@@ -157,16 +168,21 @@ public final class Workload {
 
     /// The key of an object that other clients change as well.
     public Key<?, ?, ?> key() {
-        return key(chance.pick(DRAWN).type());
+        return key(chance.pick(types).type());
     }
 
     private <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type) {
-        return key(type, chance);
+        return key(type, keys, chance);
     }
 
     static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type, Chance chance) {
+        return key(type, KEYS, chance);
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(
+            DataType<S, O, E> type, List<Bytes> keys, Chance chance) {
         var mortal = type == Expiry.TYPE || chance.percent(20);
-        return new Key<>(chance.pick(BUCKETS), mortal ? MORTAL : chance.pick(KEYS), type);
+        return new Key<>(chance.pick(BUCKETS), mortal ? MORTAL : chance.pick(keys), type);
     }
 
     private static Change<?, ?, ?> add(Bytes set, Bytes element) {
@@ -180,7 +196,7 @@ public final class Workload {
         if (chance.percent(10)) {
             return contested();
         }
-        return change(chance.pick(DRAWN).type());
+        return change(chance.pick(types).type());
     }
 
     private Change<?, ?, ?> mortal() {
