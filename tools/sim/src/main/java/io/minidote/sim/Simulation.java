@@ -70,10 +70,15 @@ public final class Simulation {
     private final Probes probes;
 
     Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
+        this(options, Setup.of(options), maker, checkers);
+    }
+
+    /// @param setup a test may choose other features than the seed stands for
+    Simulation(SimulationOptions options, Setup setup, Subject.Maker maker, List<Checker> checkers) {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
-        run = new Run(checkers, Setup.of(options));
+        run = new Run(checkers, setup);
         network = new Network(run, chance.split(), damage.split(), maker);
         if (run.has(Feature.SLOW_LINKS)) {
             network.slowDown(new Chance(options.seed() + 10).split());

@@ -31,10 +31,7 @@ class BrokenClocksTest {
 
     @Test
     void momentsFollowTheTimestamps() {
-        checker(NO_TRACE)
-                .in(with(Feature.WRONG_CLOCKS))
-                .from(23)
-                .notices(
+        checker(NO_TRACE).withOnly(Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override
@@ -50,7 +47,6 @@ class BrokenClocksTest {
     void theTimeNeverGoesBack() {
         checker("wrong clocks end soon")
                 .in(BrokenReplicas.script(Setup.Kind.ONLY_WRONG_CLOCKS))
-                .within(60)
                 .from(15)
                 .notices(
                         breaking(real ->
@@ -109,10 +105,7 @@ class BrokenClocksTest {
 
     @Test
     void aReplicaThatIsCutOffReturnsToItsOwnClock() {
-        checker("right time")
-                .from(18)
-                .in(with(Feature.WRONG_CLOCKS))
-                .notices(breaking(ForgetsVotes::new));
+        checker("right time").withOnly(Feature.WRONG_CLOCKS).notices(breaking(ForgetsVotes::new));
     }
 
     /// Takes the clock of a peer that has been silent for a second to be its own.

@@ -61,10 +61,7 @@ class BrokenEdgesTest {
 
     @Test
     void edgeThatStartsWithoutItsFloorIsNoticed() {
-        checker("right time")
-                .in(with(Feature.EDGES, Feature.WRONG_CLOCKS))
-                .from(60)
-                .notices(
+        checker("right time").withOnly(Feature.EDGES, Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS).notices(
                         breakingEdges(real ->
                                 new Broken(real) {
                                     @Override

@@ -80,22 +80,9 @@ class BrokenFailoverTest {
                                 : input);
     }
 
-    private static SimulationOptions withMergesInPlace(long index) {
-        return SimulationOptions.of(
-                LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
-                        .filter(Feature.FAILOVER::isDrawnBy)
-                        .filter(Feature.MERGES_IN_PLACE::isDrawnBy)
-                        .skip(index)
-                        .findFirst()
-                        .orElseThrow());
-    }
-
     @Test
     void aMergeInPlaceCutsItsDrainShort() {
-        checker("P15 failover")
-                .in(BrokenFailoverTest::withMergesInPlace)
-                .from(87)
-                .notices(
+        checker("P15 failover").withOnly(Feature.FAILOVER, Feature.MERGES_IN_PLACE, Feature.CUTS, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

@@ -13,7 +13,6 @@ import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Checkers;
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,10 +46,7 @@ class BrokenNodesTest {
     /// A restart with more memory would hide this fault.
     @Test
     void aReplicaThatNeverRecoversFromFullMemoryIsNoticed() {
-        checker("P5 deliver")
-                .in(shortRuns(Feature.MEMORY_LIMIT_FOR_PEERS))
-                .from(19)
-                .notices(
+        checker("P5 deliver").withOnly(Feature.MEMORY_LIMIT_FOR_PEERS, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private boolean wasFull;
@@ -81,18 +77,12 @@ class BrokenNodesTest {
 
     @Test
     void aReplicaThatServesAfterAFreezeWithoutCatchingUpIsNoticed() {
-        checker("P15 failover")
-                .in(with(Feature.FREEZES, Feature.FAILOVER))
-                .from(35)
-                .notices(replacing(Input.Stalled.class, new Input.Stalled(false)));
+        checker("P15 failover").withOnly(Feature.FREEZES, Feature.FAILOVER).notices(replacing(Input.Stalled.class, new Input.Stalled(false)));
     }
 
     @Test
     void aReplicaThatTrustsARolledBackVolumeIsNoticed() {
-        checker("P10 identity")
-                .in(with(Feature.IDENTITY_CHECKS))
-                .from(9)
-                .notices(replacing(Input.CheckIdentity.class, NOTHING));
+        checker("P10 identity").withOnly(Feature.IDENTITY_CHECKS, Feature.MANY_SESSIONS).notices(replacing(Input.CheckIdentity.class, NOTHING));
     }
 
     /// The replica finds none of the runs that a member knows, as if it had dropped them.
@@ -140,7 +130,4 @@ class BrokenNodesTest {
                 });
     }
 
-    private static LongFunction<SimulationOptions> shortRuns(Feature feature) {
-        return number -> new SimulationOptions(with(feature).apply(number).seed(), 3, 2_000);
-    }
 }

@@ -171,9 +171,7 @@ class BrokenReadsTest {
 
     @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
-        checker("P8 available")
-                .from(12)
-                .notices(
+        checker("P8 available").withOnly(Feature.CUTS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private final Set<String> gone = new TreeSet<>();
@@ -194,9 +192,7 @@ class BrokenReadsTest {
 
     @Test
     void aTransactionOfManyObjectsIsNotTold() {
-        checker("nothing untold")
-                .from(16)
-                .notices(
+        checker("nothing untold").withOnly(Feature.WATCHES, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

@@ -11,6 +11,7 @@ import io.minidote.replica.Status;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -101,23 +102,34 @@ final class BrokenReplicas {
     /// A search for a seed in which the checker of `promise` notices a broken replica, without the
     /// help of the others.
     static Search checker(String promise) {
-        return new Search(promise, 0, MANY_SEEDS, SimulationOptions::of);
+        return new Search(promise, 0, MANY_SEEDS, SimulationOptions::of, Setup::of);
     }
 
     /// @param first tried before the others: the seed that showed the fault last mostly saves the
     ///   search
-    record Search(String promise, int first, int seeds, LongFunction<SimulationOptions> options) {
+    record Search(String promise, int first, int seeds, LongFunction<SimulationOptions> options, Function<SimulationOptions, Setup> setups) {
 
         Search from(int seed) {
-            return new Search(promise, seed, seeds, options);
+            return new Search(promise, seed, seeds, options, setups);
         }
 
         Search within(int count) {
-            return new Search(promise, first, count, options);
+            return new Search(promise, first, count, options, setups);
         }
 
         Search in(LongFunction<SimulationOptions> simulation) {
-            return new Search(promise, first, seeds, simulation);
+            return new Search(promise, first, seeds, simulation, setups);
+        }
+
+        /// Searches runs without other features. These are short, and have each of their faults
+        /// often, so the search ends soon even without a hint.
+        Search withOnly(Feature feature, Feature... others) {
+            return new Search(
+                    promise,
+                    first,
+                    seeds,
+                    options,
+                    it -> new Setup(it.seed(), Setup.Kind.DRAWN, EnumSet.of(feature, others)));
         }
 
         /// @param rules of the judge that what clients see of it breaks
@@ -131,13 +143,14 @@ final class BrokenReplicas {
             var seen = new TreeSet<String>();
             for (var i = 0; i < seeds; i++) {
                 var seed = (first + i) % seeds;
+                var setup = setups.apply(options.apply(seed));
                 // A checker remembers its run.
                 var checkers =
-                        Setup.of(options.apply(seed)).checkers().stream()
+                        setup.checkers().stream()
                                 .filter(checker -> checker.promise().equals(promise))
                                 .toList();
                 assertThat(checkers).as("the checker of %s", promise).hasSize(1);
-                var result = Simulation.run(options.apply(seed), broken, checkers);
+                var result = new Simulation(options.apply(seed), setup, broken, checkers).run();
                 if (result.failure().isPresent()) {
                     seen.add(result.failure().get().promise());
                     if (seen.contains(promise)) {

@@ -71,9 +71,7 @@ class BrokenReplicationTest {
 
     @Test
     void whatOthersDoNotHaveYetCountsAsStable() {
-        checker("P4 converge")
-                .from(15)
-                .notices(
+        checker("P4 converge").withOnly(Feature.CUTS, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private View own = View.EMPTY;
@@ -195,9 +193,7 @@ class BrokenReplicationTest {
 
     @Test
     void nothingIsEverSentTwice() {
-        checker("P5 deliver")
-                .from(40)
-                .notices(
+        checker("P5 deliver").withOnly(Feature.UNRELIABLE_LINKS, Feature.CUTS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private final Set<List<Object>> sent = new HashSet<>();
@@ -327,9 +323,7 @@ class BrokenReplicationTest {
     /// The header of the latest snapshot is sent with the present objects.
     @Test
     void aTransferMixesChunksOfTwoStates() {
-        checker("P7 once")
-                .from(49)
-                .notices(
+        checker("P7 once").withOnly(Feature.JOINS, Feature.LOST_DISKS, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private Optional<SavedState> older = Optional.empty();
@@ -380,9 +374,7 @@ class BrokenReplicationTest {
 
     @Test
     void aForgottenReplicaDoesNotListen() {
-        checker("P5 deliver")
-                .from(23)
-                .notices(
+        checker("P5 deliver").withOnly(Feature.FORGETTING).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override
@@ -529,9 +521,7 @@ class BrokenReplicationTest {
 
     @Test
     void whatAForgottenReplicaDidIsSaidToBeDoneAgainAndIsNot() {
-        checker("P10 identity")
-                .from(23)
-                .notices(
+        checker("P10 identity").withOnly(Feature.FORGETTING, Feature.MANY_SESSIONS).notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

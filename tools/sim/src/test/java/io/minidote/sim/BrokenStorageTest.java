@@ -33,7 +33,7 @@ class BrokenStorageTest {
 
     @Test
     void answersAndMessagesLeaveBeforeTheyAreOnDisk() {
-        checker("P6 durable").from(10).notices(hasty());
+        checker("P6 durable").notices(hasty());
     }
 
     @Test
@@ -198,16 +198,17 @@ class BrokenStorageTest {
         objects.put(entry.key(), entry.state().stabilize(stable));
     }
 
+    /// Each disk of a node has the same id, and no start asks the members.
     @Test
     void aDiskThatIsLostOrPutBackGivesOutItsDotsAgain() {
-        checker("one dot, one payload")
-                .from(109)
-                .notices(
+        checker("one dot, one payload").withOnly(Feature.COPIED_DISKS, Feature.MANY_SESSIONS).notices(
                         new Subject.Maker() {
                             @Override
                             public Subject make(
                                     ReplicaId self, Settings settings, SavedState saved) {
-                                return Subject.real(self, settings, saved);
+                                return new Broken(Subject.real(self, settings, saved)) {
+ @Override
+ Input input(Input input) { return input instanceof Input.CheckIdentity ? new Input.Capture() : input; } };
                             }
 
                             @Override
@@ -246,12 +247,12 @@ class BrokenStorageTest {
 
     @Test
     void aLogIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").from(25).notices(reading(CredulousDisk::segment));
+        checker("P12 intact").withOnly(Feature.DAMAGED_DISKS, Feature.MANY_SESSIONS).notices(reading(CredulousDisk::segment));
     }
 
     @Test
     void aSnapshotIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").from(25).notices(reading(CredulousDisk::snapshot));
+        checker("P12 intact").withOnly(Feature.DAMAGED_DISKS, Feature.MANY_SESSIONS).notices(reading(CredulousDisk::snapshot));
     }
 
     private static Subject.Maker reading(BiConsumer<String, ByteBuffer> how) {

@@ -27,15 +27,12 @@ import org.junit.jupiter.api.Test;
 class BrokenStrongTest {
     private static final BrokenReplicas.Search SEARCH =
             BrokenReplicas.checker("P14 linearizable")
-                    .within(30)
                     .in(seed -> new SimulationOptions(Setup.STRONG_FROM + 2 * seed + 1, 3, 3_000));
 
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
         BrokenReplicas.checker("only the group ends lives")
-                .from(14)
-                .within(SEARCH.seeds())
-                .in(SEARCH.options())
+                .in(SEARCH.options()).withOnly(Feature.STRONG_KEYS, Feature.CUTS)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -67,7 +64,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(25)
+        SEARCH.withOnly(Feature.STRONG_KEYS)
                 .notices(
                         new Subject.Maker() {
                             @Override
@@ -85,7 +82,7 @@ class BrokenStrongTest {
 
     @Test
     void lockIsRefusedWithoutAnEntry() {
-        SEARCH.from(14)
+        SEARCH.withOnly(Feature.STRONG_KEYS, Feature.CUTS)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -42,7 +42,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,9 +158,7 @@ class BrokenValuesTest {
     /// Its list has each write twice.
     @Test
     void whatLostIsListedAgain() {
-        checker("each loss listed once")
-                .from(16)
-                .notices(
+        checker("each loss listed once").withOnly(Feature.FEW_OBJECTS, Feature.CUTS).notices(
                         listing(lost ->
                                 lost.stream()
                                         .flatMap(write -> Collections.nCopies(2, write).stream())
@@ -171,16 +168,7 @@ class BrokenValuesTest {
     /// It lists hidden assignments, but no hidden edits and inserts.
     @Test
     void anUpdateOfADocumentVanishes() {
-        checker("no update vanishes")
-                .from(37)
-                .in(index ->
-                        SimulationOptions.of(
-                                LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
-                                        .filter(Feature.DOCUMENT_CONFLICTS::isDrawnBy)
-                                        .skip(index)
-                                        .findFirst()
-                                        .orElseThrow()))
-                .notices(
+        checker("no update vanishes").withOnly(Feature.DOCUMENT_CONFLICTS, Feature.MANY_SESSIONS, Feature.CUTS).notices(
                         listing(lost ->
                                 lost.stream()
                                         .filter(write -> write.written().isPresent())
@@ -256,12 +244,24 @@ class BrokenValuesTest {
                                                 : change.on(writing)));
     }
 
+    @Test
+    void aCommitIgnoresItsWatchedKeys() {
+        checker("watched keys stay")
+                .withOnly(Feature.MANY_SESSIONS)
+                .notices(breaking(real -> new Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return input instanceof Input.Commit(var id, var transaction, _, var intent)
+                                ? new Input.Commit(id, transaction, intent)
+                                : input;
+                    }
+                }));
+    }
+
     /// A removal of the last content drops the life, too.
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
-        checker("right values")
-                .from(338)
-                .notices(
+        checker("right values").withOnly(Feature.EXPIRY, Feature.CUTS).notices(
                         updating(_ ->
                                 (writing, change) -> {
                                     var prepared = change.on(writing);

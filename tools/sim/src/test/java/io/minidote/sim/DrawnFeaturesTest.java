@@ -127,10 +127,7 @@ class DrawnFeaturesTest {
     @Test
     @Tag("slow")
     void aReplayThatDropsUnstableMetadataIsNoticed() {
-        checker("P4 converge")
-                .in(with(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS))
-                .from(113)
-                .notices(
+        checker("P4 converge").withOnly(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS, Feature.FEW_OBJECTS).notices(
                         BrokenReplicas.breaking(real ->
                                 new BrokenReplicas.Broken(real) {
                                     @Override
