@@ -1,18 +1,25 @@
 package io.minidote.sim;
 
 import io.minidote.replica.Response;
+import java.util.function.Consumer;
 
 /// A request without an answer yet.
 interface Asker {
 
-    Asker NOBODY =
-            new Asker() {
-                @Override
-                public void answered(Response response) {}
+    Asker NOBODY = of(_ -> {});
 
-                @Override
-                public void lost() {}
-            };
+    /// An asker that ignores the loss of its request.
+    static Asker of(Consumer<Response> then) {
+        return new Asker() {
+            @Override
+            public void answered(Response response) {
+                then.accept(response);
+            }
+
+            @Override
+            public void lost() {}
+        };
+    }
 
     void answered(Response response);
 

@@ -342,7 +342,7 @@ final class FaultInjector {
             var losesPower = damage.percent(50);
             var wasKilled = node.isUp() && !losesPower;
             node.crash(losesPower);
-            node.damage(wasKilled, damage);
+            node.volume.damage(wasKilled, damage);
             run.agenda.in(damage.between(5_000, 400_000), node::start);
         }
     }

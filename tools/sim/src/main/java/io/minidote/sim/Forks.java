@@ -299,17 +299,11 @@ final class Forks {
                 List.of(),
                 List.of(),
                 (id, deadline) -> new Input.Update(id, VectorClock.EMPTY, deadline, changes),
-                new Asker() {
-                    @Override
-                    public void answered(Response response) {
-                        if (response instanceof Response.Updated) {
-                            ifDone.run();
-                        }
+                Asker.of(response -> {
+                    if (response instanceof Response.Updated) {
+                        ifDone.run();
                     }
-
-                    @Override
-                    public void lost() {}
-                });
+                }));
     }
 
     // --- the operator

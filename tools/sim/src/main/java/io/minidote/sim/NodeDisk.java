@@ -62,7 +62,11 @@ final class NodeDisk {
 
     private static final int SEGMENT_BYTES = 6 << 10;
 
+    /// The room that a replica reserves in the log beside the bytes of a frame.
+    private static final int FRAME_OVERHEAD = 192;
+
     private final SimulatedNode node;
+    private final int transactionBytes;
     private final ReplicaId self;
     private final Run run;
     private final Release release;
@@ -110,6 +114,7 @@ final class NodeDisk {
             Consumer<Input> tell) {
         this.node = node;
         release = settings.release();
+        transactionBytes = settings.limits().transactionBytes();
         this.log = log;
         this.snapshots = snapshots;
         draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
@@ -161,6 +166,17 @@ final class NodeDisk {
 
     private void trace(String what, Object value, long fingerprint) {
         run.trace.step(node.name(), what, value, fingerprint);
+    }
+
+    /// Whether the frames of a step leave no room for a transaction of the greatest length.
+    boolean fills(List<Action> actions, long room) {
+        var taken = 0L;
+        for (var action : actions) {
+            if (action instanceof Action.Append(var frame)) {
+                taken += frame.bytes().length() + FRAME_OVERHEAD;
+            }
+        }
+        return taken > 0 && taken + transactionBytes + FRAME_OVERHEAD > room;
     }
 
     void append(List<Frame> group) throws IOException {

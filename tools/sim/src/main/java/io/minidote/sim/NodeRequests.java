@@ -131,7 +131,7 @@ final class NodeRequests {
         if (response instanceof Response.Updated
                 || response instanceof Response.Covered
                 || response instanceof Response.Opened) {
-            node.served();
+            node.volume.served();
         }
         if (writer.filter(busy -> busy.endsWithRefusedPart(whole)).isPresent()) {
             run.tell(new Event.EndRefused(answered.request()));

@@ -184,10 +184,10 @@ final class Operator {
 
     /// Starts a copy of a node's disk in another node, beside the original.
     void copy(SimulatedNode node) {
-        if (!nodes.isFull() && node.hasServed() && !node.isDamaged()) {
+        if (!nodes.isFull() && node.hasServed() && !node.volume.isDamaged()) {
             run.tally.add(Count.DISK_COPIED);
             var copy = nodes.add(run.roles.role(node.name()));
-            copy.putIn(node.disk().copy(chance.seed()));
+            copy.volume.putIn(node.disk().copy(chance.seed()));
             copy.runReleaseOf(node);
             copy.start();
         }
@@ -196,7 +196,7 @@ final class Operator {
     /// Restores an earlier state of a disk, unless a node begins to leave meanwhile: a leaving node
     /// relies on the disks of others. So does a node on a volume that was rolled back.
     void restore(SimulatedNode node) {
-        if (node.isDamaged()) {
+        if (node.volume.isDamaged()) {
             return;
         }
         var copy = node.disk().copy(chance.seed());
@@ -209,10 +209,10 @@ final class Operator {
                     if (leaving == 0
                             && nodes.contains(node)
                             && node.self().equals(replica)
-                            && nodes.stream().noneMatch(SimulatedNode::isRolledBack)) {
+                            && nodes.stream().noneMatch(it -> it.volume.isRolledBack())) {
                         run.tally.add(Count.DISK_RESTORED);
                         node.lose();
-                        node.putIn(copy);
+                        node.volume.putIn(copy);
                         restart(node);
                     }
                 });

@@ -157,8 +157,8 @@ final class RolledBackVolumes {
         var membership = node.published().membership();
         var replicas = new TreeSet<>(nodes.stream().map(SimulatedNode::self).toList());
         return replicas.size() > 1
-                && !node.isDamaged()
-                && !node.isRolledBack()
+                && !node.volume.isDamaged()
+                && !node.volume.isRolledBack()
                 && node.hasNothingAside()
                 && membership.remaining().equals(replicas);
     }

@@ -48,9 +48,6 @@ final class RunningNode {
     /// All records of tables move once in this number of ticks.
     private static final int MOVE_EVERY = 64;
 
-    /// The room that a replica reserves in the log beside the bytes of a frame.
-    private static final int FRAME_OVERHEAD = 192;
-
     /// Probability of a request for the status after a step, in percent.
     private static final int PROBES = 20;
 
@@ -156,7 +153,7 @@ final class RunningNode {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
         }
         if (run.has(Feature.WRITE_COPIES)) {
-            requireCopies();
+            require(SmallSettings.copyRule(node));
         } else if (run.has(Feature.SITES)) {
             require(new CopyRule(run.sites.of(node.name()), 1, 1, copyRule.timeout()));
         }
@@ -167,20 +164,6 @@ final class RunningNode {
         if (run.has(Feature.MEMORY_LIMIT_FOR_PEERS)) {
             inbox.add(new Input.ShortOfMemory(true));
         }
-    }
-
-    /// Without [Sites], the nodes alternate between two sites. Each start draws a rule.
-    private void requireCopies() {
-        var mostSites = settings.isEdge() ? 1 : 2; // an edge refuses write.sites
-        var rule =
-                new CopyRule(
-                        run.has(Feature.SITES)
-                                ? run.sites.of(node.name())
-                                : "site" + (node.name().hashCode() & 1),
-                        chance.pick(List.of(1, 2, 2, 3)),
-                        Math.min(chance.pick(List.of(1, 1, 2)), mostSites),
-                        Duration.ofMillis(300));
-        require(rule);
     }
 
     private void require(CopyRule rule) {
@@ -364,7 +347,7 @@ final class RunningNode {
                 group.map(NodeGroup::evaluation),
                 Optional.of(
                         new Start.Linked(
-                                node.identityCheck(),
+                                node.volume.identityCheck(),
                                 door.flatMap(SimulatedDoor::settings),
                                 ComparisonTraffic.SETTINGS)));
     }
@@ -410,7 +393,7 @@ final class RunningNode {
         var lacksRoom = false;
         try {
             var actions = hasStepped ? turn(tick, room) : firstStep(tick, room);
-            lacksRoom = fills(actions, room - subject.waitingBytes());
+            lacksRoom = disk.fills(actions, room - subject.waitingBytes());
             carryOut(actions);
         } catch (UpdateFailed failed) {
             if (!run.hasFaultyMember()) {
@@ -436,16 +419,6 @@ final class RunningNode {
     private void note(Input input) {
         door.ifPresent(open -> open.note(input));
         group.ifPresent(joined -> joined.note(input));
-    }
-
-    private boolean fills(List<Action> actions, long room) {
-        var taken = 0L;
-        for (var action : actions) {
-            if (action instanceof Action.Append(var frame)) {
-                taken += frame.bytes().length() + FRAME_OVERHEAD;
-            }
-        }
-        return taken > 0 && taken + settings.limits().transactionBytes() + FRAME_OVERHEAD > room;
     }
 
     private void carryOut(List<Action> actions) {

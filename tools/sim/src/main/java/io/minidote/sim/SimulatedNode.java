@@ -8,7 +8,6 @@ import io.minidote.life.Ending;
 import io.minidote.life.NodeLife;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
-import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.RequestId;
@@ -25,7 +24,6 @@ import io.minidote.state.MemoryLimit;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.CorruptFile;
-import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Retention;
@@ -64,14 +62,7 @@ final class SimulatedNode {
     private final List<Input> firstInputs = new ArrayList<>();
     final NodeProcess process = new NodeProcess();
 
-    private ReplicaId self;
-    private SimulatedDisk disk;
-    private Disk seenDisk;
-
-    /// The last replica on the present disk, or on the one before it.
-    private ReplicaId before;
-
-    private boolean fresh = true;
+    final NodeVolume volume;
     private UnaryOperator<SavedState> alteration = UnaryOperator.identity();
     private Optional<RunningNode> running = Optional.empty();
 
@@ -83,26 +74,7 @@ final class SimulatedNode {
 
     private Release release;
 
-    /// Whether the cluster has forgotten an earlier replica of this node, and so exists.
-    private boolean startedOver;
-
     final NodeArchives archives = new NodeArchives(this);
-
-    /// The events that the log had persisted when it was last open, and the synced ones among them.
-    private VectorClock durable = VectorClock.EMPTY;
-
-    private VectorClock synced = VectorClock.EMPTY;
-
-    /// Whether the replica of this disk has ever served clients; false after damage or a loss.
-    private boolean hasServed;
-
-    /// The paths of the files on this disk in which a bit was changed.
-    private final List<String> damaged = new ArrayList<>();
-
-    /// The own events of the latest replica whose volume was rolled back.
-    private VectorClock rolledBack = VectorClock.EMPTY;
-
-    private Duration rolledBackCheck = Duration.ZERO;
 
     /// The earliest time of the next start.
     private long downUntil;
@@ -142,10 +114,7 @@ final class SimulatedNode {
                         Duration.ZERO);
         release = isEdge() ? Release.ANNOUNCED : run.setup.firstRelease(salt);
         memory = isEdge() && run.has(Feature.EVICTION) ? MemoryLimit.NONE : run.setup.memory(salt);
-        disk = new SimulatedDisk(chance.seed());
-        seenDisk = maker.disk(disk);
-        self = maker.identity(name, chance.seed());
-        before = self;
+        volume = new NodeVolume(this, nodes, maker);
         run.agenda.in(chance.between(0, TICK_MICROS), this::tick);
     }
 
@@ -168,11 +137,11 @@ final class SimulatedNode {
     }
 
     boolean startedOver() {
-        return startedOver;
+        return volume.startedOver();
     }
 
     ReplicaId self() {
-        return self;
+        return volume.self();
     }
 
     Run run() {
@@ -188,7 +157,7 @@ final class SimulatedNode {
     }
 
     SimulatedDisk disk() {
-        return disk;
+        return volume.disk();
     }
 
     MemoryLimit memory() {
@@ -220,26 +189,12 @@ final class SimulatedNode {
         return running.isPresent() && running.get() == incarnation;
     }
 
-    boolean isDamaged() {
-        return !damaged.isEmpty();
-    }
-
     boolean hasServed() {
-        return hasServed;
-    }
-
-    /// The replica has answered a request.
-    void served() {
-        hasServed = !isRolledBack();
-    }
-
-    /// Whether it has an earlier state of its volume, and still the same id.
-    boolean isRolledBack() {
-        return rolledBack.get(self) > 0;
+        return volume.hasServed();
     }
 
     VectorClock durable() {
-        return running.map(RunningNode::durable).orElse(durable);
+        return running.map(RunningNode::durable).orElse(volume.durable());
     }
 
     View published() {
@@ -301,12 +256,12 @@ final class SimulatedNode {
             return;
         } catch (DiskFull full) {
             trace("no start", full, 0);
-            disk.restart();
+            disk().restart();
         } catch (CorruptFile corrupt) {
             refuse(corrupt);
         } catch (IOException failed) {
             trace("no start", failed, 0);
-            disk.crash();
+            disk().crash();
         }
         life = new NodeLife();
     }
@@ -321,16 +276,11 @@ final class SimulatedNode {
     }
 
     void found(CorruptFile corrupt) {
-        run.tell(new Event.FoundDamaged(self, corrupt.path(), corrupt.offset()));
+        run.tell(new Event.FoundDamaged(self(), corrupt.path(), corrupt.offset()));
     }
 
     NodeLife life() {
         return life;
-    }
-
-    /// The time for which a start waits for the members if it hears none.
-    Duration identityCheck() {
-        return isRolledBack() ? rolledBackCheck : RolledBackVolumes.CHECK;
     }
 
     Release release() {
@@ -359,22 +309,10 @@ final class SimulatedNode {
     }
 
     private void begin() throws IOException {
-        identify();
-        var folder = sync.open(disk, seenDisk);
-        var started = RunningNode.start(this, maker, folder, freshCluster + (starts++ << 32), salt);
+        var started = RunningNode.start(this, maker, volume.open(), freshCluster + (starts++ << 32), salt);
         running = Optional.of(started);
         run.tally.add(Count.STARTED_WITH_TABLES, layout().equals(Layout.TINY) ? 1 : 0);
-        var recovered = started.durable();
-        trace("starts", self + " with " + recovered, recovered.hashCode());
-        var kept = isRolledBack() ? recovered.join(rolledBack) : recovered;
-        run.tell(new Event.Started(self, before, kept, fresh));
-        before = self;
-        if (!fresh) {
-            run.tally.add(Count.RESTARTED);
-        }
-        fresh = false;
-        run.tally.add(Count.IDENTITY_CHECKED, recovered.isEmpty() ? 0 : 1);
-        run.tell(new Event.BeganIdentityCheck(self, identityCheck()));
+        volume.started(started.durable());
         var found = new ArrayList<>(firstInputs);
         archives.addFirst(found);
         started.addFound(found);
@@ -409,40 +347,25 @@ final class SimulatedNode {
         life = new NodeLife();
         archives.crash(power);
         if (power) {
-            disk.crash();
+            disk().crash();
             link.lostPower();
         } else {
-            disk.restart();
-            sync.killed(disk);
+            disk().restart();
+            sync.killed(disk());
         }
         try {
-            identify(); // as the next start would, but the checkers learn of a loss at once
+            volume.identify(); // as the next start would, but the checkers learn of a loss at once
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }
 
-    /// Continues as a new replica if a weak `log.sync` may have lost acknowledged frames. Only
-    /// those that were neither synced nor sent count as lost.
-    private void identify() throws IOException {
-        if (sync.findsLoss(disk, seenDisk) && self.equals(before)) {
-            run.tally.add(Count.RENEWED_AFTER_WEAK_SYNC);
-            trace("may have lost", synced.lacking(durable), 0);
-            durable = synced;
-            hasServed = false;
-            run.tell(new Event.Lost(self, nodes.elsewhere(this).join(synced)));
-            renew();
-            damaged.forEach(path -> run.tell(new Event.Damaged(self, path))); // the disk stays
-        }
-    }
-
     private void stop() {
         var stopped = running.orElseThrow();
-        durable = stopped.durable();
-        synced = stopped.synced();
+        volume.stopped(stopped.durable(), stopped.synced());
         running = Optional.empty();
         trace("stops", "", 0);
-        run.tell(new Event.Stopped(self));
+        run.tell(new Event.Stopped(self()));
         stopped.requests.lose();
         clock.wake();
         process.end();
@@ -472,28 +395,12 @@ final class SimulatedNode {
             stop();
         }
         life = new NodeLife();
-        trace("lost", self, 0);
+        trace("lost", self(), 0);
         var elsewhere = nodes.elsewhere(this);
-        run.tell(new Event.Lost(self, elsewhere));
+        run.tell(new Event.Lost(self(), elsewhere));
         archives.lose(elsewhere);
-        putIn(new SimulatedDisk(chance.seed()));
+        volume.putInEmpty();
         peers = nodes.peersOf(name);
-        fresh = true;
-    }
-
-    /// Replaces the disk by another one, with any content. Like a moved data directory, it belongs
-    /// to a new replica.
-    void putIn(SimulatedDisk other) {
-        DiskFaults.count(disk, run.tally);
-        disk = other;
-        seenDisk = maker.disk(disk);
-        self = maker.identity(name, chance.seed());
-        startedOver = false;
-        fresh = false;
-        hasServed = false;
-        damaged.clear();
-        durable = VectorClock.EMPTY;
-        synced = VectorClock.EMPTY;
     }
 
     /// Replaces the disk by an earlier copy, which the node can't tell from the original.
@@ -501,13 +408,10 @@ final class SimulatedNode {
     /// @param micros the time until the next start
     /// @param check the longest time of its identity checks
     void rollBack(SimulatedDisk copy, long micros, Duration check) {
-        rolledBackCheck = check;
-        var replica = self;
-        rolledBack = VectorClock.EMPTY.with(replica, durable().get(replica));
+        var replica = self();
+        var issued = durable().get(replica);
         lose();
-        putIn(copy);
-        self = replica;
-        run.tell(new Event.RolledBack(replica));
+        volume.rollBack(copy, replica, issued, check);
         stayDown(micros);
     }
 
@@ -527,31 +431,14 @@ final class SimulatedNode {
             life.merged(ended.merge(life.takeMerge().orElseThrow()));
         }
         stop();
-        disk.restart();
+        disk().restart();
         switch (reload.orElse(null)) {
-            case Ending.Renewal _ -> renew();
-            case Ending.StartOver(var action) -> setAside(action);
+            case Ending.Renewal _ -> volume.renew();
+            case Ending.StartOver(var action) -> volume.setAside(action);
             case Ending.NoRoom _, Ending.FailedUpdate _ -> {}
             case null -> {}
         }
         open();
-    }
-
-    /// Makes the data that of a new replica.
-    private void renew() {
-        archives.renew();
-        self = maker.identity(name, chance.seed());
-    }
-
-    /// Archives the disk, and takes an empty one for a new replica.
-    private void setAside(Action.StartOver action) throws IOException {
-        action.common().ifPresent(_ -> run.tell(new Event.Forked(self)));
-        run.tally.add(Count.STARTED_OVER);
-        run.tell(new Event.SetAside(self, nodes.elsewhere(this)));
-        archives.setAside(disk, action);
-        putIn(new SimulatedDisk(chance.seed()));
-        startedOver = true;
-        fresh = true;
     }
 
     /// Whether updates of peers may lack memory.
@@ -583,18 +470,6 @@ final class SimulatedNode {
         return alteration.apply(saved);
     }
 
-    /// Changes one bit on the disk. The node is down.
-    void damage(boolean wasKilled, Chance from) {
-        DiskFaults.flipBit(disk, wasKilled, from)
-                .ifPresent(file -> {
-                    damaged.add(disk.path(file));
-                    hasServed = false;
-                    run.tally.add(Count.DISK_DAMAGED);
-                    trace("is damaged", file, 0);
-                    run.tell(new Event.Damaged(self, disk.path(file)));
-                });
-    }
-
     // ---- what reaches it -----------------------------------------------------------------------
 
     /// Receives a message. If the cluster no longer admits the node's release, the operator
@@ -611,7 +486,7 @@ final class SimulatedNode {
         }
         running.ifPresent(it -> {
             trace("receives", envelope, fingerprint);
-            run.tell(new Event.Received(self, envelope, altered));
+            run.tell(new Event.Received(self(), envelope, altered));
             if (envelope.message() instanceof PeerMessage.Consensus(var bytes)) {
                 process.run(() -> {
                     if (isRunning(it)) {
@@ -711,17 +586,11 @@ final class SimulatedNode {
                 List.of(),
                 List.of(),
                 (id, _) -> new Input.Inspect(id),
-                new Asker() {
-                    @Override
-                    public void answered(Response response) {
-                        if (response instanceof Response.Inspected(var status)) {
-                            then.accept(status);
-                        }
+                Asker.of(response -> {
+                    if (response instanceof Response.Inspected(var status)) {
+                        then.accept(status);
                     }
-
-                    @Override
-                    public void lost() {}
-                });
+                }));
     }
 
     boolean awaitsItsRemoval() {

@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Seeds;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
@@ -50,6 +51,18 @@ final class SmallSettings {
                 Duration.ofMillis(30),
                 GREETING,
                 Duration.ofMillis(150));
+    }
+
+    /// Without [Sites], the nodes alternate between two sites. Each start draws a rule.
+    static CopyRule copyRule(SimulatedNode node) {
+        var mostSites = node.isEdge() ? 1 : 2; // an edge refuses write.sites
+        return new CopyRule(
+                node.run().has(Feature.SITES)
+                        ? node.run().sites.of(node.name())
+                        : "site" + (node.name().hashCode() & 1),
+                node.chance().pick(List.of(1, 2, 2, 3)),
+                Math.min(node.chance().pick(List.of(1, 1, 2)), mostSites),
+                Duration.ofMillis(300));
     }
 
     static Settings of(SimulatedNode node, long freshCluster, long salt) {

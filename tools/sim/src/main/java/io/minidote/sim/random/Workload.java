@@ -62,7 +62,10 @@ public final class Workload {
     private final boolean hasDocuments;
     private final UnaryOperator<Intent> withFurther;
     private List<DataTypes.Entry> types = DRAWN;
+    private List<Bytes> buckets = BUCKETS;
     private List<Bytes> keys = KEYS;
+    private int lowest = -2;
+    private int highest = 6;
     private int items;
     private int marks;
     private int contested;
@@ -80,11 +83,14 @@ public final class Workload {
         this.clock = clock;
     }
 
-    /// Changes only few objects from now on. Spread over all types, an object rarely gets two
+    /// Changes only few objects and elements from now on. Spread over all types, an object rarely gets two
     /// concurrent updates in a run.
     public void narrow(Chance choice) {
         types = Stream.generate(() -> choice.pick(DRAWN)).distinct().limit(FEW_TYPES).toList();
+        buckets = List.of(choice.pick(BUCKETS));
         keys = KEYS.subList(0, 1);
+        lowest = -1;
+        highest = 2;
     }
 
     /// A new mark, used once.
@@ -172,17 +178,17 @@ public final class Workload {
     }
 
     private <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type) {
-        return key(type, keys, chance);
+        return key(type, buckets, keys, chance);
     }
 
     static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type, Chance chance) {
-        return key(type, KEYS, chance);
+        return key(type, BUCKETS, KEYS, chance);
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(
-            DataType<S, O, E> type, List<Bytes> keys, Chance chance) {
+            DataType<S, O, E> type, List<Bytes> buckets, List<Bytes> keys, Chance chance) {
         var mortal = type == Expiry.TYPE || chance.percent(20);
-        return new Key<>(chance.pick(BUCKETS), mortal ? MORTAL : chance.pick(keys), type);
+        return new Key<>(chance.pick(buckets), mortal ? MORTAL : chance.pick(keys), type);
     }
 
     private static Change<?, ?, ?> add(Bytes set, Bytes element) {
@@ -279,6 +285,6 @@ public final class Workload {
     private Bytes word() {
         return chance.percent(2)
                 ? Bytes.of("long ".repeat(50 + chance.below(300)))
-                : Bytes.of(Long.toString(chance.between(-2, 6)));
+                : Bytes.of(Long.toString(chance.between(lowest, highest)));
     }
 }
