@@ -112,7 +112,7 @@ class BrokenMembersTest {
                                                         var keys)) {
                                             var parts =
                                                     updates.stream()
-                                                            .map(BrokenReplicationTest::withoutMark)
+                                                            .map(BrokenMembersTest::withoutMark)
                                                             .toList();
                                             return new Input.Reissue(id, parts, dots, keys);
                                         }

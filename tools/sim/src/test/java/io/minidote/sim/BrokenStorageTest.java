@@ -3,7 +3,9 @@ package io.minidote.sim;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
@@ -198,24 +200,19 @@ class BrokenStorageTest {
         objects.put(entry.key(), entry.state().stabilize(stable));
     }
 
-    /// Each disk of a node has the same id, and no start asks the members.
+    /// No start asks the members, or listens to what they know.
     @Test
-    void aDiskThatIsLostOrPutBackGivesOutItsDotsAgain() {
-        checker("one dot, one payload").withOnly(Feature.COPIED_DISKS, Feature.MANY_SESSIONS).notices(
-                        new Subject.Maker() {
-                            @Override
-                            public Subject make(
-                                    ReplicaId self, Settings settings, SavedState saved) {
-                                return new Broken(Subject.real(self, settings, saved)) {
- @Override
- Input input(Input input) { return input instanceof Input.CheckIdentity ? new Input.Capture() : input; } };
-                            }
-
-                            @Override
-                            public ReplicaId identity(String name, long random) {
-                                return new ReplicaId(name, 1);
-                            }
-                        });
+    void aDiskThatIsPutBackGivesOutItsDotsAgain() {
+        checker("one dot, one payload")
+                .withOnly(Feature.IDENTITY_CHECKS, Feature.MANY_SESSIONS)
+                .notices(breaking(real -> new Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return input instanceof Input.CheckIdentity
+                                || input instanceof Input.Received(Envelope(_, _, PeerMessage.RunsKnown _))
+                                ? new Input.Unwatch(-1) : input;
+                    }
+                }));
     }
 
     @Test

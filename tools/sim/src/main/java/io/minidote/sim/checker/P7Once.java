@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.sim.workload.Mark;
+import io.minidote.state.MemoryLimit;
 import io.minidote.state.View;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
@@ -22,7 +23,8 @@ import java.util.Map;
 /// Looked at: every log has each dot once; and in every published view the counter that each marked
 /// update adds one to has counted as many as there are marks. A set cannot tell one from two, a
 /// counter can. No replica issues a transaction for a request when it has one for it, and every
-/// repetition is answered with a transaction that the replica has.
+/// repetition is answered with a transaction that the replica has. After the faults each replica
+/// remembers the requests of all its transactions, unless a memory limit may have dropped some.
 final class P7Once extends Checker {
 
     /// A transaction that answers a request.
@@ -32,6 +34,8 @@ final class P7Once extends Checker {
 
     /// What was issued for each request, wherever that had nothing of the others.
     private final Map<RequestId, List<Answering>> answering = new HashMap<>();
+
+    private boolean hasMemoryLimit;
 
     P7Once() {
         super("P7 once");
@@ -66,6 +70,9 @@ final class P7Once extends Checker {
                             var published) ->
                     request.id().ifPresent(id -> answered(at, id, result, published));
             case Event.Published(var at, var view) -> count(at, view);
+            case Event.MemoryLimited(_, var limit) -> hasMemoryLimit |= !limit.equals(MemoryLimit.NONE);
+            case Event.Healed(var outcomes) ->
+                    outcomes.forEach(outcome -> remembers(outcome.at(), outcome.view()));
             case Event.Ended(var outcomes) ->
                     outcomes.forEach(outcome -> count(outcome.at(), outcome.view()));
             default -> {}
@@ -107,6 +114,17 @@ final class P7Once extends Checker {
                 request,
                 result,
                 answering.getOrDefault(request, List.of()));
+    }
+
+    private void remembers(ReplicaId at, View view) {
+        answering.forEach((request, each) ->
+                check(
+                        each.stream().noneMatch(one -> view.clock().contains(one.by()))
+                                || view.answers().find(request.bytes()).isPresent()
+                                || excused(hasMemoryLimit),
+                        "%s has a transaction for request %s, and would run it again",
+                        at,
+                        request));
     }
 
     private void count(ReplicaId at, View view) {

@@ -80,7 +80,7 @@ final class Meanings {
             case Edit edit -> Strings.ranked(edit, seen.get());
             case ScoredSet.Operation.AddIf add -> Scores.whereItHolds(add, seen.get());
             case StreamOperation.Append(_, var words) when effect instanceof StreamEffect.Add add ->
-                    new StreamOperation.Add(add.id(), words);
+                    Streams.appended(add.id(), words, seen.get());
             case StreamOperation.TrimSparingLate(var upTo)
                     when effect instanceof StreamEffect.Trim(var id) ->
                     new StreamOperation.Trim(id.compareTo(upTo) < 0 ? id : upTo);

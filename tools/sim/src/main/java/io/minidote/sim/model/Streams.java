@@ -14,18 +14,31 @@ final class Streams {
 
     static Expected of(History history) {
         var all = history.unseenBy(history.of(StreamOperation.Reset.class));
+        return Expected.exactly(
+                entries(all).map(Streams::words).toList(),
+                all.stream().anyMatch(update -> creates(update, all)));
+    }
+
+    /// The replica chooses the id, but the entry must follow all that its client has seen.
+    static StreamOperation.Add appended(StreamId id, List<Bytes> words, History seen) {
+        for (var entry : entries(seen.unseenBy(seen.of(StreamOperation.Reset.class))).toList()) {
+            if (entry.id().compareTo(id) >= 0) {
+                throw new Mismatch("a stream with the entry %s has appended %s", entry.id(), id);
+            }
+        }
+        return new StreamOperation.Add(id, words);
+    }
+
+    private static Stream<StreamOperation.Add> entries(History all) {
         var removals =
                 all.of(it ->
                         it instanceof StreamOperation.Delete || it instanceof StreamOperation.Trim);
-        var entries =
-                all.of(StreamOperation.Add.class).stream()
-                        .filter(add -> !removals.of(it -> removes(it, entry(add).id())).saw(add))
-                        .sorted(
-                                Comparator.<Update, StreamId>comparing(add -> entry(add).id())
-                                        .thenComparing(Update.BY_DOT))
-                        .map(add -> words(entry(add)))
-                        .toList();
-        return Expected.exactly(entries, all.stream().anyMatch(update -> creates(update, all)));
+        return all.of(StreamOperation.Add.class).stream()
+                .filter(add -> !removals.of(it -> removes(it, entry(add).id())).saw(add))
+                .sorted(
+                        Comparator.<Update, StreamId>comparing(add -> entry(add).id())
+                                .thenComparing(Update.BY_DOT))
+                .map(Streams::entry);
     }
 
     private static StreamOperation.Add entry(Update add) {

@@ -5,6 +5,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
@@ -66,6 +67,10 @@ public final class Workload {
     private List<Bytes> keys = KEYS;
     private int lowest = -2;
     private int highest = 6;
+
+    /// The percentage of further changes that give these keys a life, or delete them.
+    private int endings;
+
     private int items;
     private int marks;
     private int contested;
@@ -87,6 +92,7 @@ public final class Workload {
     /// concurrent updates in a run.
     public void narrow(Chance choice) {
         types = Stream.generate(() -> choice.pick(DRAWN)).distinct().limit(FEW_TYPES).toList();
+        endings = 15;
         buckets = List.of(choice.pick(BUCKETS));
         keys = KEYS.subList(0, 1);
         lowest = -1;
@@ -201,6 +207,9 @@ public final class Workload {
         }
         if (chance.percent(10)) {
             return contested();
+        }
+        if (endings > 0 && chance.percent(endings)) {
+            return chance.percent(70) ? change(Expiry.TYPE) : change(Deletions.TYPE);
         }
         return change(chance.pick(types).type());
     }
