@@ -27,6 +27,9 @@ final class ArchivedPast implements Original.Past {
     /// Whether an answer has depended on a reissue that was pruned from its log.
     private boolean isUncertain;
 
+    /// Whether a removal that seems concurrent may repeat one that the original had seen.
+    private boolean mayFollowRemoval;
+
     /// @param start the stamp of the first reissued effect
     ArchivedPast(
             Tagged<Transaction> update, ReissuedDots dots, Stamp start, Membership membership) {
@@ -48,6 +51,26 @@ final class ArchivedPast implements Original.Past {
         }
         isUncertain |= dots.isPruned(present);
         return dots.names(present).stream().anyMatch(update.seen()::contains);
+    }
+
+    /// Only the node that has reissued a removal knows its earlier dot.
+    @Override
+    public boolean follows(Dot removal) {
+        if (saw(removal)) {
+            return true;
+        }
+        mayFollowRemoval |=
+                update.seen().replicas().stream()
+                        .anyMatch(
+                                it -> it.name().equals(removal.replica().name()) && sawUnsent(it));
+        return false;
+    }
+
+    /// Whether that was so for a removal since the last call.
+    boolean takeDoubt() {
+        var doubt = mayFollowRemoval;
+        mayFollowRemoval = false;
+        return doubt;
     }
 
     private boolean isInTransaction(Dot present) {

@@ -168,7 +168,11 @@ public final class ReissueDraft {
                         });
         var wasUncertain = past.isUncertain();
         var again = again(effect, slot, original);
-        if (past.isUncertain() && !wasUncertain) {
+        if (past.takeDoubt()) {
+            again =
+                    Prepared.refused(
+                            "it may follow a removal that another forgotten node has repeated");
+        } else if (past.isUncertain() && !wasUncertain) {
             again =
                     Prepared.refused(
                             "it depends on repeated updates that were pruned from the log");
@@ -211,7 +215,7 @@ public final class ReissueDraft {
         if (effect.removes() && sawUnsent) {
             return Prepared.refused("it may remove unsent updates of another forgotten node");
         }
-        if (Slot.expires(type) && !slot.get(Deletions.TYPE).allSeen(original::saw)) {
+        if (Slot.expires(type) && !slot.get(Deletions.TYPE).allSeen(past::follows)) {
             original.note(Deletions.WINS);
             return Prepared.nothing();
         }

@@ -22,6 +22,7 @@ import io.minidote.state.MoveFact.Phase;
 import io.minidote.state.View;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,42 @@ class ReturnConflictsTest {
         updates.forEach(successor::reissue);
 
         assertThat(successor.notes).hasSize(1);
+    }
+
+    @Test
+    void aWriteAfterTheDeletionOfAnotherForgottenNodeIsListed() {
+        var three = Cluster.running("a", "b", "c");
+        var delete = new Change<>(KEY.object(Deletions.TYPE), Deletions.Operation.DELETE);
+        var old = List.of(three.machine("b"), three.machine("c"));
+        three.machine("a").update(VectorClock.EMPTY, Change.all(List.of(INCR)));
+        three.settle();
+        three.isolate("a");
+        old.getFirst().update(VectorClock.EMPTY, Change.all(List.of(delete)));
+        three.settle();
+        old.getLast().update(VectorClock.EMPTY, Change.all(List.of(INCR)));
+        three.settle();
+        RemovalScenario.forceOut(three.machine("a"), "b", "c");
+        three.settle();
+        three.wipe("b", 22);
+        three.wipe("c", 33);
+        three.heal("a");
+        three.settle();
+        three.isolate("a"); // so the repeated deletion does not become stable
+
+        var listed = new ArrayList<Integer>();
+        for (var each : old) {
+            var machine = three.machine(each.id.name());
+            var cut = machine.view.membership().retired().get(each.id).at();
+            var successor = new Successor(machine);
+            successor.read(each, cut);
+            RemovalScenario.unshared(each, cut).stream()
+                    .filter(update -> !update.payload().effects().isEmpty())
+                    .forEach(successor::reissue);
+            three.settle();
+            listed.add(successor.listed.size());
+        }
+
+        assertThat(listed).containsExactly(0, 1);
     }
 
     @Test

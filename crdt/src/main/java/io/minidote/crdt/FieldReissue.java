@@ -104,7 +104,7 @@ final class FieldReissue {
         var field = effect.field();
         var inField = original.in(field.key());
         if ((field.type() == StringValue.TYPE || field.type() == Expiry.TYPE)
-                && !fields.deletions(field.key()).allSeen(original::saw)) {
+                && !fields.deletions(field.key()).allSeen(original.past()::follows)) {
             inField.note(Deletions.WINS);
             return null;
         }

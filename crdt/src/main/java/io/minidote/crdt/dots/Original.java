@@ -25,6 +25,11 @@ public final class Original {
         /// Whether the original had seen an event, perhaps under the dot of another reissue.
         boolean saw(Dot present);
 
+        /// The same for a removal that wins over the original unless that had seen it.
+        default boolean follows(Dot removal) {
+            return saw(removal);
+        }
+
         /// The same for the events of one replica from `first` to `last`.
         Share share(ReplicaId replica, long first, long last);
 

@@ -50,7 +50,7 @@ public record RemoveWinsDots(DotSet adds, DotSet removes) implements Weighed {
     /// Whether an add of a forgotten replica is to be reissued: see `Crdt.again`. A stable remove
     /// has left no dots.
     public boolean takesAdd(Original original) {
-        if (!original.sawAll(removes)) {
+        if (removes.anyMatch(remove -> !original.past().follows(remove))) {
             original.note("it has lost against a concurrent remove");
             return false;
         }

@@ -72,7 +72,14 @@ final class Forks {
     private List<SimulatedNode> writers = List.of();
     private int writes;
 
-    Forks(Run run, Pace pace, Nodes nodes, Network network, Operator operator, Quiet quiet, Workload workload) {
+    Forks(
+            Run run,
+            Pace pace,
+            Nodes nodes,
+            Network network,
+            Operator operator,
+            Quiet quiet,
+            Workload workload) {
         this.workload = workload;
         this.run = run;
         this.pace = pace;

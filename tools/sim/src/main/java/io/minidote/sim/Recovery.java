@@ -18,10 +18,18 @@ import java.util.Map;
 /// A replica that has read the newest snapshot of its node, and has replayed the log.
 ///
 /// @param heads the latest frame of each origin
-record Recovery(Settings settings, Subject subject, OperationLog log, NodePoints points, Snapshots snapshots, Map<ReplicaId, Head> heads) {
+record Recovery(
+        Settings settings,
+        Subject subject,
+        OperationLog log,
+        NodePoints points,
+        Snapshots snapshots,
+        Map<ReplicaId, Head> heads) {
 
     /// @param freshCluster the name of the cluster if this replica founds one
-    static Recovery of(SimulatedNode node, Subject.Maker maker, Disk disk, long freshCluster, long salt) throws IOException {
+    static Recovery of(
+            SimulatedNode node, Subject.Maker maker, Disk disk, long freshCluster, long salt)
+            throws IOException {
         var snapshots = Snapshots.open(disk);
         var stored =
                 snapshots.newest(

@@ -136,7 +136,14 @@ final class RunningNode {
         chance = node.chance();
         disk = new NodeDisk(node, settings, log, snapshots, recovery.heads(), this::take);
         sideFiles = new SideFiles(run, self, folder);
-        writer = run.has(Feature.BUSY_WRITER) ? Optional.of(new BusyWriter(run, maker, Feature.BUSY_WRITER.chance(settings.freshCluster()))) : Optional.empty();
+        writer =
+                run.has(Feature.BUSY_WRITER)
+                        ? Optional.of(
+                                new BusyWriter(
+                                        run,
+                                        maker,
+                                        Feature.BUSY_WRITER.chance(settings.freshCluster())))
+                        : Optional.empty();
         requests = new NodeRequests(node, this, writer);
         lanes = new TransferLanes(node, this, new Chance(settings.freshCluster()).split());
         transfers = new StateFiles(snapshots, self, CHUNK_BYTES, lanes);

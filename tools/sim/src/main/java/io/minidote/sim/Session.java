@@ -36,7 +36,8 @@ final class Session {
     /// An interactive transaction that this client has open.
     ///
     /// @param marks the number of marks in its view
-    private record Open(SimulatedNode at, ReplicaId replica, long transaction, VectorClock clock, long marks) {
+    private record Open(
+            SimulatedNode at, ReplicaId replica, long transaction, VectorClock clock, long marks) {
 
         /// The clock that the answer must cover; empty if the transaction has ended with its
         /// replica. Its commit may then still be answered as an earlier request with the same id.
@@ -221,7 +222,8 @@ final class Session {
         var intent = workload.intent(marks);
         var unchanged =
                 chance.percent(30)
-                        ? List.<Key<?, ?, ?>>of(chance.percent(50) ? Mark.counter() : workload.key())
+                        ? List.<Key<?, ?, ?>>of(
+                                chance.percent(50) ? Mark.counter() : workload.key())
                         : List.<Key<?, ?, ?>>of();
         var passed =
                 new Event.WatchPassed(
@@ -233,7 +235,8 @@ final class Session {
                 marks,
                 (id, _) -> new Input.Commit(id, transaction.transaction(), unchanged, intent),
                 response -> {
-                    if (response instanceof Response.Updated && unchanged.contains(Mark.counter())) {
+                    if (response instanceof Response.Updated
+                            && unchanged.contains(Mark.counter())) {
                         run.tell(passed);
                     }
                 });
@@ -310,7 +313,14 @@ final class Session {
             case Response.Opened(var transaction, _, var view, _) -> {
                 run.tally.add(Count.OPENED);
                 look(view);
-                open = Optional.of(new Open(asked, asked.self(), transaction, view.clock(), Mark.total(view)));
+                open =
+                        Optional.of(
+                                new Open(
+                                        asked,
+                                        asked.self(),
+                                        transaction,
+                                        view.clock(),
+                                        Mark.total(view)));
             }
             case Response.Aborted() -> run.tally.add(Count.ABORTED);
             case Response.Watching _,

@@ -309,7 +309,9 @@ final class SimulatedNode {
     }
 
     private void begin() throws IOException {
-        var started = RunningNode.start(this, maker, volume.open(), freshCluster + (starts++ << 32), salt);
+        var started =
+                RunningNode.start(
+                        this, maker, volume.open(), freshCluster + (starts++ << 32), salt);
         running = Optional.of(started);
         run.tally.add(Count.STARTED_WITH_TABLES, layout().equals(Layout.TINY) ? 1 : 0);
         volume.started(started.durable());
@@ -568,8 +570,8 @@ final class SimulatedNode {
 
     /// Passes events after `clock` to `listener`, until the watch ends.
     void watch(VectorClock clock, Predicate<WatchEvent> listener) {
-        running.ifPresent(
-                it -> it.requests.watch(clock, this.clock.now().plus(Duration.ofSeconds(1)), listener));
+        running.ifPresent(it ->
+                it.requests.watch(clock, this.clock.now().plus(Duration.ofSeconds(1)), listener));
     }
 
     /// Requests the status, so that the checkers see the view.

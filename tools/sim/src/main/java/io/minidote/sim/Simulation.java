@@ -74,7 +74,8 @@ public final class Simulation {
     }
 
     /// @param setup a test may choose other features than the seed stands for
-    Simulation(SimulationOptions options, Setup setup, Subject.Maker maker, List<Checker> checkers) {
+    Simulation(
+            SimulationOptions options, Setup setup, Subject.Maker maker, List<Checker> checkers) {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());

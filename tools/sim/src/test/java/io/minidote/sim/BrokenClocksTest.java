@@ -31,7 +31,9 @@ class BrokenClocksTest {
 
     @Test
     void momentsFollowTheTimestamps() {
-        checker(NO_TRACE).withOnly(Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS).notices(
+        checker(NO_TRACE)
+                .withOnly(Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

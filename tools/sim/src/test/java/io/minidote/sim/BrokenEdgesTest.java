@@ -61,7 +61,9 @@ class BrokenEdgesTest {
 
     @Test
     void edgeThatStartsWithoutItsFloorIsNoticed() {
-        checker("right time").withOnly(Feature.EDGES, Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS).notices(
+        checker("right time")
+                .withOnly(Feature.EDGES, Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS)
+                .notices(
                         breakingEdges(real ->
                                 new Broken(real) {
                                     @Override

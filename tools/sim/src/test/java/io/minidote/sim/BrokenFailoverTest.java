@@ -82,7 +82,13 @@ class BrokenFailoverTest {
 
     @Test
     void aMergeInPlaceCutsItsDrainShort() {
-        checker("P15 failover").withOnly(Feature.FAILOVER, Feature.MERGES_IN_PLACE, Feature.CUTS, Feature.MANY_SESSIONS).notices(
+        checker("P15 failover")
+                .withOnly(
+                        Feature.FAILOVER,
+                        Feature.MERGES_IN_PLACE,
+                        Feature.CUTS,
+                        Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

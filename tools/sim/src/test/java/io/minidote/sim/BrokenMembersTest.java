@@ -32,7 +32,9 @@ class BrokenMembersTest {
 
     @Test
     void aForgottenReplicaDoesNotListen() {
-        checker("P5 deliver").withOnly(Feature.FORGETTING).notices(
+        checker("P5 deliver")
+                .withOnly(Feature.FORGETTING)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override
@@ -179,7 +181,9 @@ class BrokenMembersTest {
 
     @Test
     void whatAForgottenReplicaDidIsSaidToBeDoneAgainAndIsNot() {
-        checker("P10 identity").withOnly(Feature.FORGETTING, Feature.MANY_SESSIONS).notices(
+        checker("P10 identity")
+                .withOnly(Feature.FORGETTING, Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

@@ -46,7 +46,9 @@ class BrokenNodesTest {
     /// A restart with more memory would hide this fault.
     @Test
     void aReplicaThatNeverRecoversFromFullMemoryIsNoticed() {
-        checker("P5 deliver").withOnly(Feature.MEMORY_LIMIT_FOR_PEERS, Feature.MANY_SESSIONS).notices(
+        checker("P5 deliver")
+                .withOnly(Feature.MEMORY_LIMIT_FOR_PEERS, Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private boolean wasFull;
@@ -77,12 +79,16 @@ class BrokenNodesTest {
 
     @Test
     void aReplicaThatServesAfterAFreezeWithoutCatchingUpIsNoticed() {
-        checker("P15 failover").withOnly(Feature.FREEZES, Feature.FAILOVER).notices(replacing(Input.Stalled.class, new Input.Stalled(false)));
+        checker("P15 failover")
+                .withOnly(Feature.FREEZES, Feature.FAILOVER)
+                .notices(replacing(Input.Stalled.class, new Input.Stalled(false)));
     }
 
     @Test
     void aReplicaThatTrustsARolledBackVolumeIsNoticed() {
-        checker("P10 identity").withOnly(Feature.IDENTITY_CHECKS, Feature.MANY_SESSIONS).notices(replacing(Input.CheckIdentity.class, NOTHING));
+        checker("P10 identity")
+                .withOnly(Feature.IDENTITY_CHECKS, Feature.MANY_SESSIONS)
+                .notices(replacing(Input.CheckIdentity.class, NOTHING));
     }
 
     /// The replica finds none of the runs that a member knows, as if it had dropped them.
@@ -129,5 +135,4 @@ class BrokenNodesTest {
                     }
                 });
     }
-
 }

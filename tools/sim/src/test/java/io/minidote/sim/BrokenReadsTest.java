@@ -171,7 +171,9 @@ class BrokenReadsTest {
 
     @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
-        checker("P8 available").withOnly(Feature.CUTS).notices(
+        checker("P8 available")
+                .withOnly(Feature.CUTS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private final Set<String> gone = new TreeSet<>();
@@ -192,7 +194,9 @@ class BrokenReadsTest {
 
     @Test
     void aTransactionOfManyObjectsIsNotTold() {
-        checker("nothing untold").withOnly(Feature.WATCHES, Feature.MANY_SESSIONS).notices(
+        checker("nothing untold")
+                .withOnly(Feature.WATCHES, Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override

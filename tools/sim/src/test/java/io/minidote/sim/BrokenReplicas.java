@@ -107,7 +107,12 @@ final class BrokenReplicas {
 
     /// @param first tried before the others: the seed that showed the fault last mostly saves the
     ///   search
-    record Search(String promise, int first, int seeds, LongFunction<SimulationOptions> options, Function<SimulationOptions, Setup> setups) {
+    record Search(
+            String promise,
+            int first,
+            int seeds,
+            LongFunction<SimulationOptions> options,
+            Function<SimulationOptions, Setup> setups) {
 
         Search from(int seed) {
             return new Search(promise, seed, seeds, options, setups);

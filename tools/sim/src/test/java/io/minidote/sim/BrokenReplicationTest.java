@@ -65,7 +65,9 @@ class BrokenReplicationTest {
 
     @Test
     void whatOthersDoNotHaveYetCountsAsStable() {
-        checker("P4 converge").withOnly(Feature.CUTS, Feature.MANY_SESSIONS).notices(
+        checker("P4 converge")
+                .withOnly(Feature.CUTS, Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private View own = View.EMPTY;
@@ -187,7 +189,9 @@ class BrokenReplicationTest {
 
     @Test
     void nothingIsEverSentTwice() {
-        checker("P5 deliver").withOnly(Feature.UNRELIABLE_LINKS, Feature.CUTS).notices(
+        checker("P5 deliver")
+                .withOnly(Feature.UNRELIABLE_LINKS, Feature.CUTS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private final Set<List<Object>> sent = new HashSet<>();
@@ -317,7 +321,9 @@ class BrokenReplicationTest {
     /// The header of the latest snapshot is sent with the present objects.
     @Test
     void aTransferMixesChunksOfTwoStates() {
-        checker("P7 once").withOnly(Feature.JOINS, Feature.LOST_DISKS, Feature.MANY_SESSIONS).notices(
+        checker("P7 once")
+                .withOnly(Feature.JOINS, Feature.LOST_DISKS, Feature.MANY_SESSIONS)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     private Optional<SavedState> older = Optional.empty();

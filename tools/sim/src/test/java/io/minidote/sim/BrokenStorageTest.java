@@ -205,14 +205,25 @@ class BrokenStorageTest {
     void aDiskThatIsPutBackGivesOutItsDotsAgain() {
         checker("one dot, one payload")
                 .withOnly(Feature.IDENTITY_CHECKS, Feature.MANY_SESSIONS)
-                .notices(breaking(real -> new Broken(real) {
-                    @Override
-                    Input input(Input input) {
-                        return input instanceof Input.CheckIdentity
-                                || input instanceof Input.Received(Envelope(_, _, PeerMessage.RunsKnown _))
-                                ? new Input.Unwatch(-1) : input;
-                    }
-                }));
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input instanceof Input.CheckIdentity
+                                                        || input
+                                                                instanceof
+                                                                Input.Received(
+                                                                        Envelope(
+                                                                                _,
+                                                                                _,
+                                                                                PeerMessage
+                                                                                                .RunsKnown
+                                                                                        _))
+                                                ? new Input.Unwatch(-1)
+                                                : input;
+                                    }
+                                }));
     }
 
     @Test
@@ -244,12 +255,16 @@ class BrokenStorageTest {
 
     @Test
     void aLogIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").withOnly(Feature.DAMAGED_DISKS, Feature.MANY_SESSIONS).notices(reading(CredulousDisk::segment));
+        checker("P12 intact")
+                .withOnly(Feature.DAMAGED_DISKS, Feature.MANY_SESSIONS)
+                .notices(reading(CredulousDisk::segment));
     }
 
     @Test
     void aSnapshotIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").withOnly(Feature.DAMAGED_DISKS, Feature.MANY_SESSIONS).notices(reading(CredulousDisk::snapshot));
+        checker("P12 intact")
+                .withOnly(Feature.DAMAGED_DISKS, Feature.MANY_SESSIONS)
+                .notices(reading(CredulousDisk::snapshot));
     }
 
     private static Subject.Maker reading(BiConsumer<String, ByteBuffer> how) {

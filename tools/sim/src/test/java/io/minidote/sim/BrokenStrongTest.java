@@ -32,7 +32,8 @@ class BrokenStrongTest {
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
         BrokenReplicas.checker("only the group ends lives")
-                .in(SEARCH.options()).withOnly(Feature.STRONG_KEYS, Feature.CUTS)
+                .in(SEARCH.options())
+                .withOnly(Feature.STRONG_KEYS, Feature.CUTS)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

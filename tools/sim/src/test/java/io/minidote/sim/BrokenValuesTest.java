@@ -158,7 +158,9 @@ class BrokenValuesTest {
     /// Its list has each write twice.
     @Test
     void whatLostIsListedAgain() {
-        checker("each loss listed once").withOnly(Feature.FEW_OBJECTS, Feature.CUTS).notices(
+        checker("each loss listed once")
+                .withOnly(Feature.FEW_OBJECTS, Feature.CUTS)
+                .notices(
                         listing(lost ->
                                 lost.stream()
                                         .flatMap(write -> Collections.nCopies(2, write).stream())
@@ -168,7 +170,9 @@ class BrokenValuesTest {
     /// It lists hidden assignments, but no hidden edits and inserts.
     @Test
     void anUpdateOfADocumentVanishes() {
-        checker("no update vanishes").withOnly(Feature.DOCUMENT_CONFLICTS, Feature.MANY_SESSIONS, Feature.CUTS).notices(
+        checker("no update vanishes")
+                .withOnly(Feature.DOCUMENT_CONFLICTS, Feature.MANY_SESSIONS, Feature.CUTS)
+                .notices(
                         listing(lost ->
                                 lost.stream()
                                         .filter(write -> write.written().isPresent())
@@ -248,20 +252,30 @@ class BrokenValuesTest {
     void aCommitIgnoresItsWatchedKeys() {
         checker("watched keys stay")
                 .withOnly(Feature.MANY_SESSIONS)
-                .notices(breaking(real -> new Broken(real) {
-                    @Override
-                    Input input(Input input) {
-                        return input instanceof Input.Commit(var id, var transaction, _, var intent)
-                                ? new Input.Commit(id, transaction, intent)
-                                : input;
-                    }
-                }));
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input
+                                                        instanceof
+                                                        Input.Commit(
+                                                                var id,
+                                                                var transaction,
+                                                                _,
+                                                                var intent)
+                                                ? new Input.Commit(id, transaction, intent)
+                                                : input;
+                                    }
+                                }));
     }
 
     /// A removal of the last content drops the life, too.
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
-        checker("right values").withOnly(Feature.EXPIRY, Feature.CUTS).notices(
+        checker("right values")
+                .withOnly(Feature.EXPIRY, Feature.CUTS)
+                .notices(
                         updating(_ ->
                                 (writing, change) -> {
                                     var prepared = change.on(writing);

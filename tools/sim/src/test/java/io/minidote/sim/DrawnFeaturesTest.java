@@ -127,7 +127,9 @@ class DrawnFeaturesTest {
     @Test
     @Tag("slow")
     void aReplayThatDropsUnstableMetadataIsNoticed() {
-        checker("P4 converge").withOnly(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS, Feature.FEW_OBJECTS).notices(
+        checker("P4 converge")
+                .withOnly(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS, Feature.FEW_OBJECTS)
+                .notices(
                         BrokenReplicas.breaking(real ->
                                 new BrokenReplicas.Broken(real) {
                                     @Override

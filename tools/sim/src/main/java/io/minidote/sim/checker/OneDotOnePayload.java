@@ -64,7 +64,8 @@ final class OneDotOnePayload extends Checker {
                     case PeerMessage.Brief brief -> last(at, brief.frames());
                     case PeerMessage.Hello hello -> hello.clock().get(at);
                     case PeerMessage.Delivered report -> report.clock().get(at);
-                    case PeerMessage.Report report when edges.contains(at.name()) -> read(at, report).clock().get(at);
+                    case PeerMessage.Report report when edges.contains(at.name()) ->
+                            read(at, report).clock().get(at);
                     case PeerMessage.Contacts contacts -> contacts.clock().get(at);
                     default -> 0;
                 };

@@ -69,7 +69,11 @@ final class P11Bounded extends Checker {
         if (probed.add(probe.at())
                 && max != null
                 && probe.answer().orElse(null) instanceof Response.Updated) {
-            within(probe.at(), "memory.max, and the probes of others,", probe.weight(), max + P8Available.ROOM);
+            within(
+                    probe.at(),
+                    "memory.max, and the probes of others,",
+                    probe.weight(),
+                    max + P8Available.ROOM);
         }
     }
 

@@ -12,10 +12,11 @@ import java.util.Map;
 
 /// Acknowledged updates survive a crash.
 ///
-/// Looked at: each view, against the frames that are on disk; what a replica has after a restart, against everything it had ever answered before;
-/// and in the end, at every replica, every acknowledged transaction. Of a lost disk, what no other
-/// disk had is excused, and what a forgotten replica did alone and an operator is told of.
-/// [RightValues] requires the values of the transactions that a replica has.
+/// Looked at: each view, against the frames that are on disk; what a replica has after a restart,
+/// against everything it had ever answered before; and in the end, at every replica, every
+/// acknowledged transaction. Of a lost disk, what no other disk had is excused, and what a
+/// forgotten replica did alone and an operator is told of. [RightValues] requires the values of the
+/// transactions that a replica has.
 final class P6Durable extends Checker {
 
     /// The clocks of all that each replica has answered.

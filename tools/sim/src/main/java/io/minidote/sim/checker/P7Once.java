@@ -70,7 +70,8 @@ final class P7Once extends Checker {
                             var published) ->
                     request.id().ifPresent(id -> answered(at, id, result, published));
             case Event.Published(var at, var view) -> count(at, view);
-            case Event.MemoryLimited(_, var limit) -> hasMemoryLimit |= !limit.equals(MemoryLimit.NONE);
+            case Event.MemoryLimited(_, var limit) ->
+                    hasMemoryLimit |= !limit.equals(MemoryLimit.NONE);
             case Event.Healed(var outcomes) ->
                     outcomes.forEach(outcome -> remembers(outcome.at(), outcome.view()));
             case Event.Ended(var outcomes) ->

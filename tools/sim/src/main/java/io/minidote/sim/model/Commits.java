@@ -77,7 +77,10 @@ final class Commits {
         }
         for (var section : Sections.split(frame)) {
             var known = versions.computeIfAbsent(section.last(), _ -> new ArrayList<>(1));
-            var old = known.reversed().stream().filter(it -> it.isLoggedAgain(at, section)).findFirst();
+            var old =
+                    known.reversed().stream()
+                            .filter(it -> it.isLoggedAgain(at, section))
+                            .findFirst();
             var version = old.orElseGet(() -> new Version(add(at, section), section, frame.time()));
             if (old.isEmpty()) {
                 known.add(version);
@@ -122,8 +125,8 @@ final class Commits {
         return versions.getOrDefault(last, List.of()).stream()
                 .filter(it -> it.frameTime.equals(time))
                 .max(LIKELIER)
-                .orElseThrow(() ->
-                        new Mismatch("%s has %s of %s, which no log has had", at, last, time))
+                .orElseThrow(
+                        () -> new Mismatch("%s has %s of %s, which no log has had", at, last, time))
                 .commit;
     }
 

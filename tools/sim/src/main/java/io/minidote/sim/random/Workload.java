@@ -88,8 +88,8 @@ public final class Workload {
         this.clock = clock;
     }
 
-    /// Changes only few objects and elements from now on. Spread over all types, an object rarely gets two
-    /// concurrent updates in a run.
+    /// Changes only few objects and elements from now on. Spread over all types, an object rarely
+    /// gets two concurrent updates in a run.
     public void narrow(Chance choice) {
         types = Stream.generate(() -> choice.pick(DRAWN)).distinct().limit(FEW_TYPES).toList();
         endings = 15;
