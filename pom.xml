@@ -658,6 +658,28 @@
             </properties>
             <build>
                 <directory>${project.basedir}/${minidote.build}</directory>
+                <plugins>
+                    <plugin>
+                        <!-- This level shows the compiler's warnings. .mvn/jvm.config turns them off for other builds, where
+                             there is only one, in ten modules: MicroRaft declares no module name. -->
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>properties-maven-plugin</artifactId>
+                        <version>1.2.1</version>
+                        <executions>
+                            <execution>
+                                <id>warnings</id>
+                                <goals>
+                                    <goal>set-system-properties</goal>
+                                </goals>
+                                <configuration>
+                                    <properties>
+                                        <org.slf4j.simpleLogger.log.org.apache.maven.plugin.compiler.CompilerMojo>info</org.slf4j.simpleLogger.log.org.apache.maven.plugin.compiler.CompilerMojo>
+                                    </properties>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
                 <pluginManagement>
                     <plugins>
                         <plugin>

@@ -125,37 +125,6 @@
                 </executions>
             </plugin>
             <plugin>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>libraries</id>
-                        <phase>prepare-package</phase>
-                        <goals>
-                            <goal>copy-dependencies</goal>
-                        </goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <outputDirectory>${minidote.installation}/lib</outputDirectory>
-                            <!-- Minidote's own jars change within a version. -->
-                            <overWriteReleases>true</overWriteReleases>
-                            <overWriteSnapshots>true</overWriteSnapshots>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- ./minidote compiles single files against the installation and these. -->
-                        <id>annotations</id>
-                        <phase>prepare-package</phase>
-                        <goals>
-                            <goal>copy-dependencies</goal>
-                        </goals>
-                        <configuration>
-                            <includeArtifactIds>jspecify</includeArtifactIds>
-                            <outputDirectory>${project.basedir}/target/annotations</outputDirectory>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution>
@@ -177,13 +146,18 @@
                                 <copy file="../LICENSE" todir="${minidote.installation}/licenses"/>
                                 <echo file="${minidote.installation}/build.properties"
                                       message="version=${project.version}${line.separator}commit=${minidote.commit}${line.separator}"/>
-                                <!-- An earlier build may have left jars of other versions. -->
-                                <pathconvert property="libraries" refid="maven.runtime.classpath" pathsep=",">
-                                    <flattenmapper/>
-                                </pathconvert>
+                                <!-- An earlier build may have left jars of other versions, and Minidote's own change within one. -->
                                 <delete>
-                                    <fileset dir="${minidote.installation}/lib" includes="*.jar" excludes="minidote.jar,${libraries}"/>
+                                    <fileset dir="${minidote.installation}/lib" includes="*.jar" excludes="minidote.jar"/>
                                 </delete>
+                                <copy todir="${minidote.installation}/lib" flatten="true">
+                                    <restrict>
+                                        <path refid="maven.runtime.classpath"/>
+                                        <name name="*.jar"/>
+                                    </restrict>
+                                </copy>
+                                <!-- ./minidote compiles single files against the installation and these. -->
+                                <copy file="${org.jspecify:jspecify:jar}" todir="${project.basedir}/target/annotations"/>
                                 <chmod perm="755">
                                     <fileset dir="${minidote.installation}" includes="minidote bin/*"/>
                                 </chmod>
