@@ -33,7 +33,7 @@ class ModulePathTest {
 
     /// The jars without those of the doors and the command.
     private static final String EMBEDDED =
-            "(minidote-(core|storage|node|search)-|(?!minidote|netty|prometheus|logback)).*\\.jar";
+            "(minidote-(crdt|core|storage|node|search)-|(?!minidote|netty|prometheus|logback)).*\\.jar";
 
     @TempDir private Path folder;
 
