@@ -19,6 +19,9 @@ final class NodesJoin implements Finding {
     /// Minimum number of updates during the join.
     private static final int ENOUGH = 300;
 
+    /// The pause of a writer after each update. It leaves the processors to the starting node.
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
     private static final String[] ELEMENTS = {"MINIDOTE.READ", "join", "set_aw", "elements"};
 
     @Override
@@ -72,7 +75,7 @@ final class NodesJoin implements Finding {
     }
 
     private static Duration write(Stage stage, int index, Set<String> written, AtomicBoolean over)
-            throws IOException {
+            throws IOException, InterruptedException {
         try (var connection = stage.connect(index)) {
             for (var i = 0; !over.get(); i++) {
                 var element = stage.name(index) + ":" + i;
@@ -80,6 +83,7 @@ final class NodesJoin implements Finding {
                         connection.call(
                                 "MINIDOTE.UPDATE", "join", "set_aw", "elements", "add", element));
                 written.add(element);
+                Thread.sleep(PAUSE);
             }
         }
         return Duration.ZERO;
