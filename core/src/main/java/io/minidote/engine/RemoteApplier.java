@@ -49,7 +49,7 @@ final class RemoteApplier {
     /// Until this time the log counts as full, because a frame had no room.
     private Instant logFullUntil = Instant.MIN;
 
-    /// By origin, the latest frame whose elements had no room.
+    /// By origin, a frame whose elements had no room, or that is too long for this edge.
     private final Map<ReplicaId, Dot> refusedFrames = new TreeMap<>();
 
     /// The same for a first shortage, which a collection may end. It is no lack of memory yet.
@@ -171,6 +171,19 @@ final class RemoteApplier {
         }
     }
 
+    /// The hubs write without regard to the limit of an edge, so [MergeHandler] fetches a state.
+    private void dropOversized(Frame frame) {
+        dropped++;
+        var first = frame.first();
+        if (context.settings.isEdge()
+                && !context.broadcast.taken().contains(first)
+                && refusedFrames.putIfAbsent(first.replica(), first) == null) {
+            context.note(
+                    "the update %s takes %d bytes, more than limit.transaction: this edge fetches all data instead. Raise limit.value and the heap here"
+                            .formatted(first, frame.bytes().length()));
+        }
+    }
+
     /// Loads the keys of the next transactions, and returns the index behind them.
     private int fetch(List<Arrival<Transaction>> arrivals, int from) {
         var next = from;
@@ -236,7 +249,7 @@ final class RemoteApplier {
         }
         var bytes = frame.bytes().length();
         if (bytes > context.settings.limits().transactionBytes()) {
-            dropped++;
+            dropOversized(frame);
             return false;
         }
         if (!context.fits(bytes)) {

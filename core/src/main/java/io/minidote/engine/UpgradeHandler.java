@@ -10,6 +10,7 @@ import io.minidote.membership.AnnouncedSetting;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Response;
+import io.minidote.state.ReservedBuckets;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -90,13 +91,20 @@ final class UpgradeHandler {
     }
 
     void wantHold() {
-        wantsHold = true;
+        if (context.settings.isEdge()) {
+            context.note("the file hold-level has no effect at an edge: hold the level at a hub");
+        } else {
+            wantsHold = true;
+        }
     }
 
     /// Holds the format level, or releases it. A level that a member requires can't be prevented.
     ///
     /// @return the reason if it was refused
     Optional<Response> changeHold(boolean holds) {
+        if (context.settings.isEdge()) {
+            return Optional.of(new Response.Refused(ReservedBuckets.ONLY_AT_HUBS));
+        }
         if (!context.may(Work.MAINTAIN)) {
             return Optional.of(context.loading());
         }

@@ -7,6 +7,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
+import io.minidote.state.ReservedBuckets;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ public record Limit(Location name, long most, long millis) {
 
     /// Has a map for each window in use, which expires after it. Keys of this bucket are not
     /// evicted.
-    public static final Bytes BUCKET = Bytes.of("minidote:limits");
+    public static final Bytes BUCKET = ReservedBuckets.LIMITS;
 
     /// The greatest limit and window; sums of these don't overflow.
     private static final long GREATEST = 1_000_000_000_000_000L;

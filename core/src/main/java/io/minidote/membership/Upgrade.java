@@ -45,6 +45,7 @@ import java.util.function.Function;
 ///
 /// @param members all members. One that is being forgotten counts until it is retired: only then is
 ///   it certain that every join it has granted is known here
+/// @param edges the members that are edges
 /// @param accepted the highest level that each member reads
 /// @param required the level that each member requires of replicas that join
 /// @param largest the bytes of the largest transaction that each takes, as far as it has said so
@@ -52,6 +53,7 @@ import java.util.function.Function;
 /// @param policies the eviction policies, announced likewise
 public record Upgrade(
         SortedSet<ReplicaId> members,
+        SortedSet<ReplicaId> edges,
         NavigableMap<ReplicaId, Integer> accepted,
         NavigableMap<ReplicaId, Integer> required,
         NavigableMap<ReplicaId, Integer> largest,
@@ -77,6 +79,7 @@ public record Upgrade(
 
     public Upgrade {
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
+        edges = Collections.unmodifiableSortedSet(new TreeSet<>(edges));
         accepted = Collections.unmodifiableNavigableMap(new TreeMap<>(accepted));
         required = Collections.unmodifiableNavigableMap(new TreeMap<>(required));
         largest = Collections.unmodifiableNavigableMap(new TreeMap<>(largest));
@@ -105,7 +108,14 @@ public record Upgrade(
         var policies = AnnouncedSetting.EVICTION_POLICY.read(membership.members(), sets);
         var hold = LevelHold.of(objects.apply(LevelHold.KEY));
         return new Upgrade(
-                membership.members(), accepted, required, largest, sites, policies, hold);
+                membership.members(),
+                new TreeSet<>(membership.edges().keySet()),
+                accepted,
+                required,
+                largest,
+                sites,
+                policies,
+                hold);
     }
 
     /// The set in which a member's announcements are.
@@ -183,11 +193,14 @@ public record Upgrade(
                 List.of(new Effect<>(0, key(member), new GrowOnlySet.Operation.Add(words))));
     }
 
-    /// The member that accepts the smallest transactions, and their maximum size.
+    /// The member that accepts the smallest transactions, and their maximum size. An edge limits
+    /// only itself: it fetches a state in place of a longer transaction.
     ///
     /// @param otherwise the maximum for members that have not announced one
     public Optional<Map.Entry<ReplicaId, Integer>> smallest(int otherwise) {
+        var countsEdges = !Capability.OWN_LIMITS_OF_EDGES.isIn(level());
         return members.stream()
+                .filter(member -> countsEdges || !edges.contains(member))
                 .map(member -> Map.entry(member, largest.getOrDefault(member, otherwise)))
                 .min(Map.Entry.comparingByValue());
     }

@@ -54,6 +54,11 @@ public interface ReplicaAccess {
         return false;
     }
 
+    /// Whether this node is an edge, whose clients administer nothing.
+    default boolean isEdge() {
+        return false;
+    }
+
     /// The waits for clients that change nodes.
     default Failover failover() {
         return Failover.NONE;

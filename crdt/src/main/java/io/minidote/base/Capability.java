@@ -8,6 +8,8 @@ public enum Capability {
     SIGNED_PLACES(8),
     /// A batch of updates names the run of the update before it.
     CHAINED_BATCHES(8),
+    /// An edge fetches a state in place of a transaction beyond its `limit.transaction`.
+    OWN_LIMITS_OF_EDGES(8),
     /// Peers without TLS prove a password.
     PEER_PASSWORDS(8);
 

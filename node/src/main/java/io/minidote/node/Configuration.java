@@ -628,6 +628,9 @@ public final class Configuration {
         var self = new PeerAddress(name, get(Setting.PEER_HOST), get(Setting.PEER_PORT));
         var usual = LinkOptions.of(self, role(), peers());
         var largest = Math.max(get(Setting.LIMIT_TRANSACTION), get(Setting.LIMIT_MESSAGE));
+        if (isEdge()) { // a longer message of a hub would break the link again and again
+            largest = Math.max(largest, Setting.LIMIT_TRANSACTION.byDefault());
+        }
         var message =
                 Math.toIntExact(
                         Math.max(usual.maxMessage(), largest + LinkOptions.MESSAGE_OVERHEAD));

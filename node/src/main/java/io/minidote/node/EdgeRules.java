@@ -26,6 +26,11 @@ final class EdgeRules {
                 Setting.MAXMEMORY_POLICY,
                 !given.get(Setting.MAXMEMORY_POLICY).equals(Setting.MAXMEMORY_POLICY.byDefault()),
                 Eviction.NOT_AT_EDGE);
+        refuse(
+                given,
+                Setting.RESET_USERS,
+                given.get(Setting.RESET_USERS),
+                "only hubs change the users; start a hub with this flag");
         var withoutShards = "edges need a cluster without shards";
         refuse(given, Setting.SHARD_NAME, !given.get(Setting.SHARD_NAME).isEmpty(), withoutShards);
         refuse(given, Setting.SHARD_MAP, !given.get(Setting.SHARD_MAP).isEmpty(), withoutShards);

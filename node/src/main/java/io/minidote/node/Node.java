@@ -251,6 +251,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return here != null && view().move().isReadOnly(here.name);
     }
 
+    @Override
+    public boolean isEdge() {
+        return configuration().isEdge();
+    }
+
     /// Empty without shards, and until the data has been read.
     public Optional<OwnShard> shard() {
         var here = runtime;

@@ -37,6 +37,7 @@ class EdgeRulesTest {
         "log.sync, os, use everysec or always",
         "maxmemory-policy, allkeys-lru, an edge evicts nothing",
         "shard.name, one, without shards",
+        "reset-users, true, start a hub with this flag",
         "found, true, only hubs create a cluster",
         "join-expect, 3, only hubs create a cluster",
         "write.sites, 2, counts only its own site",

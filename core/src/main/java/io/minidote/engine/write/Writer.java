@@ -32,6 +32,7 @@ import io.minidote.shard.Slots;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
+import io.minidote.state.ReservedBuckets;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
@@ -473,7 +474,10 @@ public final class Writer {
                 need == CopyNeed.ALWAYS
                         || need == CopyNeed.IF_CHANGED
                                 && (once.isPresent() || !builder.effects().isEmpty());
-        var early = strong.get().refusal(builder.effects());
+        var early =
+                context.settings.isEdge() && administers(builder.effects())
+                        ? new Response.Refused(ReservedBuckets.ONLY_AT_HUBS)
+                        : strong.get().refusal(builder.effects());
         if (early == null && needsCopies) {
             early = context.copies.refusal();
         }
@@ -493,6 +497,10 @@ public final class Writer {
         // The clock of a batch covers its later items anyway.
         shared.use(builder, !(id instanceof BatchItem item) || item.isLast());
         return true;
+    }
+
+    private static boolean administers(List<Effect<?, ?, ?>> effects) {
+        return effects.stream().anyMatch(effect -> ReservedBuckets.belongsToHubs(effect.key()));
     }
 
     /// Checks a request that has ended, and applies it.

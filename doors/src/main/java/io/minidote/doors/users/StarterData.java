@@ -3,18 +3,16 @@ package io.minidote.doors.users;
 import io.minidote.base.Bytes;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Location;
+import io.minidote.state.ReservedBuckets;
 
 /// The data of the Spring starter. Its instances turn it into objects, so clients may read and
 /// delete it, but only a restore may write it.
 public final class StarterData {
 
-    /// The keys that sign the starter's values.
-    private static final Location SIGNING_KEYS =
-            new Location(Users.BUCKET, Bytes.of("signing keys"));
-
-    /// Their name in a backup. No release lets a client store anything in this bucket.
+    /// The name of the signing keys in a backup. No release lets a client store anything in this
+    /// bucket.
     public static final Location SIGNING_KEYS_IN_BACKUP =
-            new Location(Upgrade.BUCKET, SIGNING_KEYS.key());
+            new Location(Upgrade.BUCKET, ReservedBuckets.SIGNING_KEYS.key());
 
     private static final Bytes SESSIONS = Bytes.of("spring-sessions");
     private static final Bytes REVOCATIONS = Bytes.of("spring-sessions-revoked");
@@ -33,7 +31,7 @@ public final class StarterData {
     /// The place in the data of an entry of a backup.
     public static Location ofBackup(Bytes bucket, Bytes key) {
         var entry = new Location(bucket, key);
-        return entry.equals(SIGNING_KEYS_IN_BACKUP) ? SIGNING_KEYS : entry;
+        return entry.equals(SIGNING_KEYS_IN_BACKUP) ? ReservedBuckets.SIGNING_KEYS : entry;
     }
 
     public static String refusal(Bytes bucket) {

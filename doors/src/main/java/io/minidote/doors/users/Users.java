@@ -7,6 +7,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.MultiValueRegister;
 import io.minidote.crdt.MultiValueRegister.Operation;
 import io.minidote.replica.Writing;
+import io.minidote.state.ReservedBuckets;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class Users implements AutoCloseable {
 
     /// Holds the users; reserved for them.
-    public static final Bytes BUCKET = Bytes.of("minidote:users");
+    public static final Bytes BUCKET = ReservedBuckets.USERS;
 
     public static final Bytes DEFAULT = Bytes.of("default");
 

@@ -45,6 +45,7 @@ public final class RestoreCommands {
                             "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
                             RestoreCommands::restore,
                             Fact.categories("admin"),
+                            Trait.ONLY_AT_HUBS,
                             Trait.OF_TOOLS),
                     MINIDOTE.write(
                             "minidote.clear bucket key [bytes]",
@@ -56,6 +57,7 @@ public final class RestoreCommands {
                             "as DEL; as MINIDOTE.DEL with *bytes*, and at a key with a set_2p",
                             RestoreCommands::clear,
                             Fact.categories("admin"),
+                            Trait.ONLY_AT_HUBS,
                             Trait.OF_TOOLS));
 
     static final Answer MORE = new Answer.Status("MORE");

@@ -270,6 +270,11 @@ public final class DoorContext implements ScriptContext {
         return shards;
     }
 
+    @Override
+    public boolean isEdge() {
+        return replica.isEdge();
+    }
+
     public Users users() {
         return users;
     }

@@ -67,7 +67,8 @@ public record RedisRoute(
                 command.reading().isPresent() || command.changing().isPresent(),
                 (action instanceof Action.Read || action instanceof Action.Write)
                         && !command.has(Trait.READS_OTHER_KEYS)
-                        && !command.has(Trait.NAMES_BUCKETS),
+                        && !command.has(Trait.NAMES_BUCKETS)
+                        && !command.has(Trait.ONLY_AT_HUBS),
                 command.isSmall(),
                 command.isBrief(),
                 action instanceof Action.Read

@@ -10,6 +10,7 @@ import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.replica.Response;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Move;
+import io.minidote.state.ReservedBuckets;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -45,6 +46,7 @@ public final class Errors {
             Answer.error("there is no interactive transaction: MINIDOTE.BEGIN begins one");
     public static final Answer READ_ONLY =
             new Answer.Failure("READONLY You can't write against a read only replica.");
+    public static final Answer ONLY_AT_HUBS = Answer.error(ReservedBuckets.ONLY_AT_HUBS);
     public static final Answer UNBLOCKED =
             new Answer.Failure("UNBLOCKED client unblocked via CLIENT UNBLOCK");
     public static final Answer TIMEOUT_NOT_AN_INTEGER =

@@ -45,6 +45,11 @@ public interface RequestContext {
         return null;
     }
 
+    /// Whether the node is an edge.
+    default boolean isEdge() {
+        return false;
+    }
+
     /// All commands of the door.
     CommandTable commands();
 }

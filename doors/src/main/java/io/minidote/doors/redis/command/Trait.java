@@ -33,6 +33,9 @@ public enum Trait implements Fact {
     /// Its words may name buckets, including that of the users.
     NAMES_BUCKETS,
 
+    /// It removes or replaces data in bulk, so an edge refuses it.
+    ONLY_AT_HUBS,
+
     // --- strong keys and shards
 
     /// It uses a key of another database.

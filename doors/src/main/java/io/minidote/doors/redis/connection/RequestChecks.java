@@ -158,6 +158,9 @@ final class RequestChecks {
         if (refused.isPresent()) {
             return refused;
         }
+        if (command.has(Trait.ONLY_AT_HUBS) && door.isEdge()) {
+            return Optional.of(Errors.ONLY_AT_HUBS);
+        }
 
         var move = door.replica().view().move();
         var absent =

@@ -38,6 +38,7 @@ public final class FlushCommands {
                             IN_PARTS,
                             FLUSH,
                             Trait.FOR_EVERY_SHARD,
+                            Trait.ONLY_AT_HUBS,
                             Fact.categories("dangerous", "keyspace")),
                     SERVER.flow(
                             "flushall [ASYNC|SYNC]",
@@ -47,6 +48,7 @@ public final class FlushCommands {
                             FLUSH,
                             Trait.ALL_DATABASES,
                             Trait.FOR_EVERY_SHARD,
+                            Trait.ONLY_AT_HUBS,
                             Fact.categories("dangerous", "keyspace")));
 
     private FlushCommands() {}

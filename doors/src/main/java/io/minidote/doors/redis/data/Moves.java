@@ -47,6 +47,7 @@ public final class Moves {
                             MOVES,
                             Moves::swap,
                             Trait.FOR_EVERY_SHARD,
+                            Trait.ONLY_AT_HUBS,
                             Fact.categories("dangerous", "keyspace")));
 
     private Moves() {}

@@ -113,6 +113,7 @@ public final class Ingest {
                                         "NOPERM an import needs a user with all rights")
                                 : changing.answer(writing, request),
                 Fact.categories("admin"),
+                Trait.ONLY_AT_HUBS,
                 Trait.OF_TOOLS);
     }
 

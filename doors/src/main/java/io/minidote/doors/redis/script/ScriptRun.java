@@ -8,6 +8,7 @@ import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Databases;
+import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -176,6 +177,9 @@ final class ScriptRun {
     }
 
     private Optional<Answer> refusal(Command command, Request asked) {
+        if (command.has(Trait.ONLY_AT_HUBS) && request.door().isEdge()) {
+            return Optional.of(Errors.ONLY_AT_HUBS);
+        }
         var shards = request.door().shards();
         if (shards != null) {
             var common = RequestSlots.add(slot, command, asked);

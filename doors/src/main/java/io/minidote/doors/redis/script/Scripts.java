@@ -19,6 +19,7 @@ import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.ScriptStopped;
 import io.minidote.replica.Writing;
+import io.minidote.state.ReservedBuckets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public final class Scripts {
     static final CommandGroup MANAGING = new CommandGroup(SCRIPTING, Trait.FOR_EVERY_SHARD);
 
     /// The scripts of SCRIPT LOAD, by their hashes.
-    private static final TextBucket LOADED = new TextBucket(Bytes.of("minidote:scripts"));
+    private static final TextBucket LOADED = new TextBucket(ReservedBuckets.SCRIPTS);
 
     static final String CONCURRENT =
             "its effects merge with concurrent ones, command by command; its "
@@ -122,6 +123,7 @@ public final class Scripts {
                             "Forgets all scripts at this replica; others keep those that they ran lately.",
                             "a script that is loaded at the same time stays",
                             Scripts::flush,
+                            Trait.ONLY_AT_HUBS,
                             Trait.STORES_SCRIPTS),
                     kill("script|kill", "Stops the script that runs; nothing of it happens."));
 
@@ -331,8 +333,12 @@ public final class Scripts {
     }
 
     static Command managing(
-            String usage, String summary, String concurrent, Command.Changing change, Fact fact) {
+            String usage,
+            String summary,
+            String concurrent,
+            Command.Changing change,
+            Fact... facts) {
         return MANAGING.write(
-                usage, Manner.LOADS_SCRIPTS, Keys.NONE, summary, concurrent, change, fact);
+                usage, Manner.LOADS_SCRIPTS, Keys.NONE, summary, concurrent, change, facts);
     }
 }
