@@ -97,7 +97,7 @@ public final class Parts {
             var origin = tagged.first().replica();
             for (var effect : tagged.payload().effects()) {
                 if (Upgrade.isAnnouncement(effect.key())
-                        && effect.effect() instanceof StringValue.Effect.Assign(var part, _)) {
+                        && effect.effect() instanceof StringValue.Effect.Assign(var part, _, _)) {
                     if (effect.key().equals(key(origin, 0))) {
                         parts.clear(); // a crash may have left some
                     }

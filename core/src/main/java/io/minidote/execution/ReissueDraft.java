@@ -182,7 +182,8 @@ public final class ReissueDraft {
             case Prepared.Nothing<E> _ -> {}
             case Prepared.Effect<E>(var reissued) when needsGroup(location, slot, reissued) ->
                     refusals.put(position, "the key is strong");
-            case Prepared.Effect<E>(var reissued) -> {
+            case Prepared.Effect<E>(var prepared) -> {
+                var reissued = slot.get(type).underRules(prepared, stamp, original.level());
                 effects.add(new Effect<>(effect.offset(), effect.key(), reissued));
                 var after = slot.with(type, slot.get(type).apply(reissued, stamp));
                 if (type == Deletions.TYPE) {

@@ -299,9 +299,11 @@ public final class TransactionBuilder implements Writing {
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);
         }
+        // An interactive transaction runs again at its commit, and must have the same result.
+        var dated = key.type().dated(operation, view == null ? time : view.time());
         return key.type() == Deletions.TYPE
                 ? delete(open, key.type(), operation)
-                : rules.update(open, key.type(), operation);
+                : rules.update(open, key.type(), dated);
     }
 
     /// Changes an object of the node itself, in the bucket that is closed to clients.

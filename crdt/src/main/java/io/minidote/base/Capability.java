@@ -11,7 +11,13 @@ public enum Capability {
     /// An edge fetches a state in place of a transaction beyond its `limit.transaction`.
     OWN_LIMITS_OF_EDGES(8),
     /// Peers without TLS prove a password.
-    PEER_PASSWORDS(8);
+    PEER_PASSWORDS(8),
+    /// Assignments of strings and scores that undo the increments they have seen.
+    UNDOING_ASSIGNMENTS(8),
+    /// Entries of a stream that share an id are each pending.
+    EQUAL_IDS(8),
+    /// Edits of strings in the order of time, with transactions and appends kept together.
+    TIMED_EDITS(8);
 
     /// The level of this release.
     public static final int NEWEST_LEVEL = 8;

@@ -48,6 +48,14 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return prepare(operation, self);
     }
 
+    /// Gives a prepared or reissued effect the conflict rules of a format level. Unlike [#prepare],
+    /// maps pass this call to their fields. This state is the one on which the effect was made.
+    ///
+    /// @param stamp the one that the effect gets
+    default E underRules(E effect, Stamp stamp, int level) {
+        return effect;
+    }
+
     /// Whether a reset has to visit each element, because its effect names some.
     default boolean scansToReset() {
         return false;

@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.TotalsFold;
@@ -51,6 +52,11 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// name, or a refusal if there is no such member.
     default Prepared<O> among(O operation, Supplier<SortedSet<ReplicaId>> members) {
         return Prepared.as(operation);
+    }
+
+    /// The same operation with the present time, if it needs one and its client has given none.
+    default O dated(O operation, HybridTime now) {
+        return operation;
     }
 
     /// Whether an effect only removes content. It can add nothing to a state except the record of

@@ -18,18 +18,24 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The edits of one origin within one window of ranks, packed into bits. Each is written as its
-/// difference from the one before, so a `SETBIT` takes little more than the bits of its offset.
+/// Successive edits of one origin, packed into bits. Each is written as its difference from the one
+/// before, so a `SETBIT` takes little more than the bits of its offset.
+///
+/// A block has the edits within one window of ranks. All [timed ranks][EditRanks#TIMED] are one
+/// window, whose blocks are limited by their number of edits.
 ///
 /// Immutable once [#with] has returned it.
 final class EditBlock implements Comparable<EditBlock>, Weighed {
 
     private static final int WINDOW_BITS = 9;
 
-    /// A checkpoint lies this many ranks before the place that was read: the edits of a more
-    /// distant peer come earlier.
+    private static final int MOST_TIMED = 1 << WINDOW_BITS;
+
+    /// A checkpoint lies at least this many entries before the place that was read: the edits of a
+    /// more distant peer come earlier.
     private static final int MARGIN = 16;
 
     /// The forms of edits. Those from [#RANGE] on have details above these bits.
@@ -52,6 +58,10 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     private long[] words = {};
     private int bits;
     private @Nullable Unpacked unpacked;
+
+    // Of the first entry.
+    private long firstRank;
+    private long firstCounter;
 
     // Of the last entry. The next one is written relative to them.
     private long rank;
@@ -76,12 +86,33 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         this.rank = window(rank) << WINDOW_BITS;
     }
 
-    static long window(long rank) {
-        return rank >> WINDOW_BITS;
+    private static long window(long rank) {
+        return Math.min(rank, EditRanks.TIMED) >> WINDOW_BITS;
     }
 
-    long window() {
+    private long window() {
         return window(rank);
+    }
+
+    private boolean isTimed() {
+        return rank >= EditRanks.TIMED;
+    }
+
+    Edits.Folded.UpTo first() {
+        return new Edits.Folded.UpTo(firstRank, new Dot(origin, firstCounter));
+    }
+
+    /// The number of these later entries that belong in this block.
+    int takes(List<Entry> ascending) {
+        var most =
+                Math.min(
+                        ascending.size(),
+                        isTimed() ? MOST_TIMED - sums.count() : Integer.MAX_VALUE);
+        var count = 0;
+        while (count < most && window(ascending.get(count).rank()) == window()) {
+            count++;
+        }
+        return count;
     }
 
     EditLog.Sums sums() {
@@ -89,18 +120,33 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     }
 
     boolean endsBy(Edits.Folded place) {
-        return bits == 0 || place.reaches(rank, new Dot(origin, counter));
+        return place.reaches(rank, new Dot(origin, counter));
     }
 
-    /// The block with other entries in place of its own.
-    EditBlock withOnly(List<Entry> ascending) {
-        return new EditBlock(origin, rank).with(ascending);
+    /// Changes or drops entries, which keep their places.
+    ///
+    /// @return this block if none differs; null if none is left
+    @Nullable EditBlock map(Function<Entry, @Nullable Entry> rule) {
+        var all = entries(Edits.Folded.NOTHING);
+        var left = new ArrayList<Entry>(all.size());
+        for (var entry : all) {
+            var changed = rule.apply(entry);
+            if (changed != null) {
+                left.add(changed);
+            }
+        }
+        if (left.isEmpty()) {
+            return null;
+        }
+        return left.equals(all) ? this : new EditBlock(origin, rank).with(left);
     }
 
     /// @param ascending entries after all of this block
     EditBlock with(List<Entry> ascending) {
         var more = new EditBlock(origin, rank);
         more.unpacked = unpacked;
+        more.firstRank = bits == 0 ? ascending.getFirst().rank() : firstRank;
+        more.firstCounter = bits == 0 ? ascending.getFirst().dot().counter() : firstCounter;
         more.rank = rank;
         more.counter = counter;
         more.step = step;
@@ -118,7 +164,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     }
 
     private void write(Entry entry, BitCursor out) {
-        out.writeSigned(rank + 1 - entry.rank());
+        writeRank(entry.rank(), out);
         out.writeSigned(entry.dot().counter() - counter - step);
         rank = entry.rank();
         step = entry.dot().counter() - counter;
@@ -156,6 +202,26 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         }
     }
 
+    /// Timed ranks mostly differ by whole milliseconds; the others by 1.
+    private void writeRank(long next, BitCursor out) {
+        var distance = next - rank;
+        if (!isTimed()) {
+            out.writeSigned(1 - distance);
+        } else if (Long.numberOfTrailingZeros(distance) >= EditRanks.TURN_BITS) {
+            out.writeSmall(distance >> EditRanks.TURN_BITS << 1);
+        } else {
+            out.writeSmall(distance << 1 | 1);
+        }
+    }
+
+    private long readDistance(BitCursor in) {
+        if (!isTimed()) {
+            return 1 - in.readSigned();
+        }
+        var code = in.readSmall();
+        return code >>> 1 << ((code & 1) == 0 ? EditRanks.TURN_BITS : 0);
+    }
+
     private static int details(BitField field) {
         return (field.width() << 1 | (field.signed() ? 1 : 0)) << KIND_BITS;
     }
@@ -179,10 +245,15 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         var entries = new ArrayList<Entry>();
         var reader = new EditBlock(origin, rank);
         var in = new BitCursor(words, reader.resume(checkpoint, after));
-        while (in.position() < bits) {
+        Checkpoint passed = null;
+        for (var count = 1; in.position() < bits; count++) {
             var edit = reader.read(in);
-            if (reader.rank < after.rank() - MARGIN) {
-                checkpoint =
+            var isPassed = reader.rank < after.rank() || reader.endsBy(after);
+            if (isPassed && count % MARGIN == 0) {
+                if (passed != null) {
+                    checkpoint = passed;
+                }
+                passed =
                         new Checkpoint(
                                 in.position(),
                                 reader.rank,
@@ -190,7 +261,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
                                 reader.step,
                                 reader.form,
                                 reader.offsetWidth);
-            } else if (!after.reaches(reader.rank, new Dot(origin, reader.counter))) {
+            } else if (!isPassed) {
                 entries.add(
                         edit == null
                                 ? others.removeFirst()
@@ -208,7 +279,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     ///
     /// @return the position to read from
     private int resume(@Nullable Checkpoint at, Edits.Folded after) {
-        if (at == null || at.rank >= after.rank()) {
+        if (at == null || !after.reaches(at.rank, new Dot(origin, at.counter))) {
             return 0;
         }
         rank = at.rank;
@@ -223,7 +294,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     ///
     /// @return its edit; null if the entry is unpacked
     private @Nullable Edit read(BitCursor in) {
-        rank += 1 - in.readSigned();
+        rank += readDistance(in);
         step += in.readSigned();
         counter += step;
         if (in.read(1) == 1) {
@@ -323,7 +394,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
 
     @Override
     public long weight() {
-        return Weighed.object(52)
+        return Weighed.object(68)
                 + EditLog.Sums.WEIGHT
                 + Weighed.array((long) Long.BYTES * words.length)
                 + unpackedWeight();
@@ -332,6 +403,8 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
     @Override
     public int compareTo(EditBlock other) {
         var order = Long.compare(window(), other.window());
-        return order != 0 ? order : origin.compareTo(other.origin);
+        order = order != 0 ? order : origin.compareTo(other.origin);
+        order = order != 0 ? order : Long.compare(firstRank, other.firstRank);
+        return order != 0 ? order : Long.compare(firstCounter, other.firstCounter);
     }
 }

@@ -1,21 +1,29 @@
 package io.minidote.crdt;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Iterators;
-import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Edits.Entry;
 import io.minidote.crdt.Edits.Folded;
+import io.minidote.crdt.dots.OriginTotals.Base;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable sorted set of edits, in a few bytes each.
+/// An immutable sorted set of edits, in a few bytes each. It has a lane for each origin, so that a
+/// reset does not pass the edits which it has not seen.
 ///
 /// An unstable edit is needed even if a later one overwrites it: an absent member may have made an
 /// edit that comes between the two and reads the bytes. So edits are packed instead of dropped.
@@ -24,14 +32,30 @@ final class EditLog implements Iterable<Entry>, Weighed {
     /// @param weight of the entries as objects
     /// @param appended number of bytes that they append
     /// @param furthest minimum length of any string after them, before any append
-    record Sums(int count, long weight, long appended, long furthest) {
+    /// @param lowest the least counter of their dots; `highest` is the greatest
+    /// @param least for each origin of increments that some have seen, the shortest seen part
+    record Sums(
+            int count,
+            long weight,
+            long appended,
+            long furthest,
+            long lowest,
+            long highest,
+            List<Base> least) {
 
-        static final Sums NONE = new Sums(0, 0, 0, 0);
-        static final long WEIGHT = Weighed.object(28);
+        static final Sums NONE = new Sums(0, 0, 0, 0, Long.MAX_VALUE, 0, List.of());
+        static final long WEIGHT = Weighed.object(48);
 
         Sums plus(Entry entry) {
-            return plus(
-                    new Sums(1, entry.weight(), entry.edit().appends(), entry.edit().reaches()));
+            var counter = entry.dot().counter();
+            return new Sums(
+                    count + 1,
+                    weight + entry.weight(),
+                    appended + entry.edit().appends(),
+                    Math.max(furthest, entry.edit().reaches()),
+                    Math.min(lowest, counter),
+                    Math.max(highest, counter),
+                    leastWith(entry.seen()));
         }
 
         Sums plus(Sums more) {
@@ -39,32 +63,55 @@ final class EditLog implements Iterable<Entry>, Weighed {
                     count + more.count,
                     weight + more.weight,
                     appended + more.appended,
-                    Math.max(furthest, more.furthest));
+                    Math.max(furthest, more.furthest),
+                    Math.min(lowest, more.lowest),
+                    Math.max(highest, more.highest),
+                    leastWith(more.least));
+        }
+
+        private List<Base> leastWith(List<Base> more) {
+            if (least.isEmpty() || more.isEmpty()) {
+                return least.isEmpty() ? more : least;
+            }
+            var all = least;
+            for (var base : more) {
+                var at = 0;
+                while (at < all.size() && !all.get(at).origin().equals(base.origin())) {
+                    at++;
+                }
+                if (at == all.size() || base.upTo() < all.get(at).upTo()) {
+                    all = FewElements.replace(all, at, Math.min(at + 1, all.size()), base);
+                }
+            }
+            return all;
         }
     }
 
-    static final EditLog EMPTY = new EditLog(PersistentSortedSet.empty(), null, null, Sums.NONE);
+    static final EditLog EMPTY = new EditLog(List.of(), Sums.NONE);
 
-    /// All entries except the last one.
-    private final PersistentSortedSet<EditBlock> blocks;
+    /// In the order of their origins.
+    private final List<EditLane> lanes;
 
-    private final @Nullable Entry first;
-    private final @Nullable Entry last;
     private final Sums sums;
 
-    private EditLog(
-            PersistentSortedSet<EditBlock> blocks,
-            @Nullable Entry first,
-            @Nullable Entry last,
-            Sums sums) {
-        this.blocks = blocks;
-        this.first = first;
-        this.last = last;
+    private EditLog(List<EditLane> lanes, Sums sums) {
+        this.lanes = lanes;
         this.sums = sums;
     }
 
+    private static EditLog of(List<EditLane> lanes) {
+        if (lanes.isEmpty()) {
+            return EMPTY;
+        }
+        var sums = lanes.getFirst().sums();
+        for (var i = 1; i < lanes.size(); i++) {
+            sums = sums.plus(lanes.get(i).sums());
+        }
+        return new EditLog(List.copyOf(lanes), sums);
+    }
+
     boolean isEmpty() {
-        return last == null;
+        return lanes.isEmpty();
     }
 
     int size() {
@@ -75,129 +122,143 @@ final class EditLog implements Iterable<Entry>, Weighed {
         return sums;
     }
 
-    Entry first() {
-        return Objects.requireNonNull(first);
+    /// The place of the first entry.
+    Folded.UpTo first() {
+        var first = lanes.getFirst().first();
+        for (var i = 1; i < lanes.size(); i++) {
+            first = first.reaches(lanes.get(i).first()) ? lanes.get(i).first() : first;
+        }
+        return first;
     }
 
     Entry last() {
-        return Objects.requireNonNull(last);
+        var last = lanes.getFirst().last();
+        for (var i = 1; i < lanes.size(); i++) {
+            last = last.compareTo(lanes.get(i).last()) < 0 ? lanes.get(i).last() : last;
+        }
+        return last;
+    }
+
+    /// The index of an origin's lane, or of the place for it.
+    private int index(ReplicaId origin) {
+        var at = 0;
+        while (at < lanes.size() && lanes.get(at).origin().compareTo(origin) < 0) {
+            at++;
+        }
+        return at;
+    }
+
+    private @Nullable EditLane lane(ReplicaId origin) {
+        var at = index(origin);
+        return at < lanes.size() && lanes.get(at).origin().equals(origin) ? lanes.get(at) : null;
+    }
+
+    private EditLog with(EditLane lane) {
+        var at = index(lane.origin());
+        var replaces = at < lanes.size() && lanes.get(at).origin().equals(lane.origin());
+        return of(FewElements.replace(lanes, at, replaces ? at + 1 : at, lane));
     }
 
     /// @param entry one that is not in this log
     EditLog with(Entry entry) {
-        if (last == null) {
-            return new EditLog(blocks, entry, entry, sums.plus(entry));
-        }
-        var isLast = entry.compareTo(last) > 0;
-        return new EditLog(
-                pack(isLast ? last : entry),
-                isLast || entry.compareTo(first()) > 0 ? first : entry,
-                isLast ? entry : last,
-                sums.plus(entry));
+        var lane = lane(entry.dot().replica());
+        return with(lane == null ? EditLane.of(entry) : lane.with(entry));
     }
 
-    private PersistentSortedSet<EditBlock> pack(Entry entry) {
-        var empty = new EditBlock(entry.dot().replica(), entry.rank());
-        var before = blocks.count(block -> block.compareTo(empty) < 0);
-        var next = before < blocks.size() ? blocks.at(before) : empty;
-        var block = next.compareTo(empty) == 0 ? next : empty;
-        if (block.endsBy(entry.place())) {
-            return blocks.without(block).with(block.with(List.of(entry)));
-        }
-        // An interactive transaction took its rank from an old view.
-        var entries = block.entries(Folded.NOTHING);
-        entries.add(entry);
-        entries.sort(null);
-        return blocks.without(block).with(block.withOnly(entries));
+    /// Whether it has an entry with this dot, or a later one of its replica.
+    boolean hasFrom(Dot dot) {
+        var lane = lane(dot.replica());
+        return lane != null && lane.sums().highest >= dot.counter();
+    }
+
+    /// The least rank of those entries.
+    long rankFrom(Dot dot) {
+        return Objects.requireNonNull(lane(dot.replica())).rankFrom(dot.counter());
+    }
+
+    /// Gives those entries at least a rank.
+    EditLog raised(Dot from, long rank) {
+        var lane = lane(from.replica());
+        var raised = lane == null ? null : lane.raised(from.counter(), rank);
+        return raised == null || raised == lane ? this : with(raised);
     }
 
     /// The log without the entries up to a place.
     EditLog behind(Folded place) {
-        if (last == null || place.reaches(last)) {
-            return EMPTY;
-        }
-        if (!place.reaches(first())) {
-            return this;
-        }
-        var left = new ArrayList<EditBlock>();
-        var leftSums = Sums.NONE.plus(last);
-        for (var block : blocks.slice(firstBlock(place), blocks.size())) {
-            if (block.endsBy(place)) {
-                continue;
-            }
-            var isCut = block.window() == EditBlock.window(place.rank());
-            left.add(isCut ? block.withOnly(block.entries(place)) : block);
-            leftSums = leftSums.plus(left.getLast().sums());
-        }
-        return new EditLog(PersistentSortedSet.of(left), new Cursor(place).next(), last, leftSums);
+        return change(lane -> lane.behind(place));
     }
 
-    private int firstBlock(Folded place) {
-        var window = EditBlock.window(place.rank());
-        return blocks.count(block -> block.window() < window);
+    /// The log without the entries that an effect has seen.
+    EditLog without(Stamp stamp) {
+        return change(lane -> lane.without(stamp));
+    }
+
+    /// Replaces the seen increments of the entries.
+    ///
+    /// @param mayChange tests [Sums#least] of some entries
+    EditLog withSeen(UnaryOperator<List<Base>> rule, Predicate<List<Base>> mayChange) {
+        return change(lane -> lane.withSeen(rule, mayChange));
+    }
+
+    /// This log if no lane changes.
+    private EditLog change(Function<EditLane, @Nullable EditLane> change) {
+        var left = new ArrayList<EditLane>(lanes.size());
+        var differs = false;
+        for (var lane : lanes) {
+            var changed = change.apply(lane);
+            differs |= changed != lane;
+            if (changed != null) {
+                left.add(changed);
+            }
+        }
+        return differs ? of(left) : this;
     }
 
     /// The entries after a place, in ascending order.
     Iterable<Entry> after(Folded place) {
-        return () -> new Cursor(place);
+        return () -> lanes.size() == 1 ? lanes.getFirst().after(place) : merged(place);
+    }
+
+    private record Head(Entry entry, Iterator<Entry> rest) {}
+
+    private Iterator<Entry> merged(Folded place) {
+        var heads = new PriorityQueue<>(Comparator.comparing(Head::entry));
+        lanes.forEach(lane -> advance(lane.after(place), heads));
+        return Iterators.until(() -> {
+            var least = heads.poll();
+            if (least == null) {
+                return null;
+            }
+            advance(least.rest, heads);
+            return least.entry;
+        });
+    }
+
+    private static void advance(Iterator<Entry> entries, PriorityQueue<Head> heads) {
+        if (entries.hasNext()) {
+            heads.add(new Head(entries.next(), entries));
+        }
     }
 
     @Override
     public Iterator<Entry> iterator() {
-        return new Cursor(Folded.NOTHING);
+        return after(Folded.NOTHING).iterator();
     }
 
-    /// Unpacks one window at a time.
-    private final class Cursor implements Iterator<Entry> {
-
-        private final Folded after;
-        private boolean hasNext;
-        private int nextBlock;
-        private Iterator<Entry> window = Collections.emptyIterator();
-
-        Cursor(Folded after) {
-            this.after = after;
-            hasNext = last != null && !after.reaches(last);
-            nextBlock = hasNext ? firstBlock(after) : 0;
-        }
-
-        @Override
-        public boolean hasNext() {
-            return hasNext;
-        }
-
-        @Override
-        public Entry next() {
-            if (!hasNext) {
-                throw new NoSuchElementException();
-            }
-            while (!window.hasNext() && nextBlock < blocks.size()) {
-                unpack(blocks.at(nextBlock).window());
-            }
-            hasNext = window.hasNext();
-            return hasNext ? window.next() : last();
-        }
-
-        private void unpack(long number) {
-            var entries = new ArrayList<Entry>();
-            while (nextBlock < blocks.size() && blocks.at(nextBlock).window() == number) {
-                var block = blocks.at(nextBlock++);
-                if (!block.endsBy(after)) {
-                    entries.addAll(block.entries(after));
-                }
-            }
-            entries.sort(null);
-            window = entries.iterator();
-        }
-    }
-
-    /// The blocks stay packed: a reader holds the whole image before it builds the log.
+    /// Writes the last entry, then the others in their blocks. These stay packed: a reader holds
+    /// the whole image before it builds the log.
     void writeImage(ImageWriter image) {
-        image.count(last == null ? 0 : blocks.size() + 1);
-        if (last != null) {
-            Edits.writeEntry(last, image.item());
-            blocks.forEach(block -> block.writeImage(image));
+        if (isEmpty()) {
+            image.count(0);
+            return;
         }
+        var last = last();
+        var blocks = new ArrayList<EditBlock>();
+        lanes.forEach(lane -> blocks.addAll(lane.blocks(!lane.last().dot().equals(last.dot()))));
+        blocks.sort(null);
+        image.count(blocks.size() + 1);
+        Edits.writeEntry(last, image.item());
+        blocks.forEach(block -> block.writeImage(image));
     }
 
     static EditLog readImage(ImageReader image) {
@@ -206,42 +267,38 @@ final class EditLog implements Iterable<Entry>, Weighed {
             return EMPTY;
         }
         var last = Edits.readEntry(image.item());
-        var first = last;
-        var sums = Sums.NONE.plus(last);
-        var blocks = new ArrayList<EditBlock>();
+        var log = EMPTY;
         while (--count > 0) {
             var entries = EditBlock.readImage(image);
-            var least = entries.getFirst();
-            var block = new EditBlock(least.dot().replica(), least.rank()).with(entries);
+            var lane = log.lane(entries.getFirst().dot().replica());
             image.require(
                     entries.getLast().compareTo(last) < 0
-                            && (blocks.isEmpty() || blocks.getLast().compareTo(block) < 0),
+                            && (lane == null || lane.last().compareTo(entries.getFirst()) < 0),
                     "blocks of edits in ascending order");
-            blocks.add(block);
-            first = least.compareTo(first) < 0 ? least : first;
-            sums = sums.plus(block.sums());
+            lane = lane == null ? EditLane.of(entries.removeFirst()) : lane;
+            log = log.with(lane.withLater(entries));
         }
-        return new EditLog(PersistentSortedSet.of(blocks), first, last, sums);
+        return log.with(last);
     }
 
     @Override
     public long weight() {
-        return last == null
+        return isEmpty()
                 ? 0
-                : Weighed.object(16) + Sums.WEIGHT + last.weight() + blocks.weight();
+                : Weighed.object(8) + (lanes.size() > 1 ? Sums.WEIGHT : 0) + Weighed.list(lanes);
     }
 
     @Override
     public boolean equals(Object other) {
         return this == other
                 || other instanceof EditLog that
-                        && sums.equals(that.sums)
+                        && size() == that.size()
                         && Iterators.match(iterator(), that.iterator());
     }
 
     @Override
     public int hashCode() {
-        return sums.hashCode();
+        return size();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.Sums;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The bytes of a string after some of its edits: the bytes of an assignment, if there is one, and
@@ -40,7 +41,7 @@ record Editing(
         return new Editing(apply(before, entry.edit()), true, totals, after);
     }
 
-    private static PatchedBytes apply(PatchedBytes bytes, Edit edit) {
+    static PatchedBytes apply(PatchedBytes bytes, Edit edit) {
         return switch (edit) {
             case Edit.Append(var more) -> bytes.with(bytes.length(), more);
             case Edit.SetRange(var offset, var range) -> bytes.with((int) offset, range);
@@ -84,6 +85,37 @@ record Editing(
         return StringValue.sum(exists ? bytes.whole() : Bytes.of(0), n)
                 .map(sum -> PatchedBytes.of(Bytes.of(sum.toString())))
                 .orElse(bytes);
+    }
+
+    /// The number that the remaining increments make of the bytes; empty if they don't apply.
+    Optional<Number> number() {
+        return bytes.length() > Decimal.LONGEST
+                ? Optional.empty()
+                : StringValue.sum(bytes.whole(), totals.sum(counted));
+    }
+
+    /// The same bytes beside totals that differ only by increments which no edit has seen.
+    Editing beside(OriginTotals later) {
+        return later == totals ? this : new Editing(bytes, exists, later, counted);
+    }
+
+    /// Whether its increments count from the same totals in `later`: no more of them are undone.
+    boolean holdsFor(OriginTotals later) {
+        for (var base : counted) {
+            var here = totals.index(base.origin());
+            var there = later.index(base.origin());
+            if (here < 0 || there < 0) {
+                return false;
+            }
+            var mine = totals.entries().get(here);
+            var theirs = later.entries().get(there);
+            if (mine.hasFolded()
+                    ? !mine.equals(theirs)
+                    : mine.first() != theirs.first() || !mine.undone().equals(theirs.undone())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// The bytes with the remaining increments, which no edit has seen.

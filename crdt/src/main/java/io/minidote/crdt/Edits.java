@@ -13,9 +13,9 @@ import io.minidote.crdt.Edits.Folded;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -29,17 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// The edits of a string that no assignment and no reset has seen, in the order in which they are
 /// applied.
 ///
-/// An edit's _rank_ is one more than the highest rank that its issuer saw. Dots order edits of
-/// equal rank. So the clocks of machines have no influence: an edit comes after all edits it has
-/// seen, and after all that were stable when it arrived.
+/// An edit comes after all edits it has seen, and so after all that were stable when it arrived:
+/// see [EditRanks].
 ///
 /// The stable edits at the beginning are _settled_: no further edit comes between or before them,
 /// and an effect that silences one of them silences all. So they need no names, and are _folded_
 /// from time to time into the bytes of the assignment to which they apply.
 final class Edits implements Weighed {
-
-    /// Ranks are decoded like counters, with a limit far below an overflow.
-    private static final long HIGHEST_RANK = Long.MAX_VALUE / 2;
 
     /// This many edits count as one element of a [Quota].
     private static final int IN_ELEMENT = 4;
@@ -80,8 +76,12 @@ final class Edits implements Weighed {
             return Weighed.object(20) + dot.weight() + edit.weight() + Weighed.list(seen);
         }
 
-        Folded place() {
+        Folded.UpTo place() {
             return new Folded.UpTo(rank, dot);
+        }
+
+        Entry withRank(long other) {
+            return new Entry(other, dot, edit, seen);
         }
     }
 
@@ -191,12 +191,14 @@ final class Edits implements Weighed {
     /// The bytes after all edits, of which there is at least one.
     Editing applyTo(Adjusted<Bytes> adjusted) {
         var ascend =
-                settled.isEmpty() || open.isEmpty() || settled.last().compareTo(open.first()) < 0;
+                settled.isEmpty()
+                        || open.isEmpty()
+                        || !settled.last().place().reaches(open.first());
         var completed = (ascend ? cache : EditCache.NONE).completed(adjusted, settled, open);
         if (ascend) {
             cache = completed;
         }
-        return completed.editing();
+        return completed.editing().beside(adjusted.totals());
     }
 
     private Stream<Entry> stream() {
@@ -215,31 +217,70 @@ final class Edits implements Weighed {
                 || stream().anyMatch(entry -> !saw.test(entry.dot));
     }
 
-    /// The rank of the next edit, which has seen all of these.
+    /// The rank of the next edit below format level 8.
     long nextRank() {
-        return Math.min(highestRank() + 1, HIGHEST_RANK);
+        return Math.min(last().rank() + 1, EditRanks.HIGHEST);
     }
 
-    private long highestRank() {
-        var last = open.isEmpty() ? settled : open;
-        return last.isEmpty() ? folded.rank() : last.last().rank;
+    /// The place of the last edit, folded or not.
+    Folded last() {
+        return open.isEmpty() ? settledUpTo() : open.last().place();
+    }
+
+    /// See [StringValue#continues].
+    boolean continues(Edits earlier, int count) {
+        if (earlier.open.isEmpty()) {
+            return true; // all its edits are stable
+        }
+        var place = earlier.last();
+        var left = count;
+        for (var log : List.of(settled, open)) {
+            for (var _ : log.after(place)) {
+                left--;
+            }
+        }
+        return left == 0;
+    }
+
+    /// Whether there is an unstable edit with this dot, or a later one of its replica.
+    boolean hasFrom(Dot dot) {
+        return open.hasFrom(dot);
+    }
+
+    /// Raises the edits of a transaction to the rank of its next one. Its appends may have
+    /// continued a run at a lower rank, and no concurrent edit may come between.
+    ///
+    /// @param first the first dot of the transaction
+    Edits raised(Dot first, long rank) {
+        var raised = open.raised(first, rank);
+        return raised == open
+                ? this
+                : new Edits(folded, settled, raised, cache.raised(first, rank, open));
     }
 
     public Edits with(Entry entry) {
         return new Edits(folded, settled, open.with(entry), cache.before(entry));
     }
 
-    /// Silences the edits that `saw` accepts.
-    Edits without(Predicate<Dot> saw) {
-        if (isEmpty()) {
-            return this;
-        }
-        return of(folded, settledUpTo(), stream().filter(entry -> !saw.test(entry.dot)));
+    /// Silences the edits that an effect has seen.
+    Edits without(Stamp stamp) {
+        return isEmpty() ? this : with(settled.without(stamp), open.without(stamp));
+    }
+
+    private Edits with(EditLog stable, EditLog others) {
+        return stable == settled && others == open
+                ? this
+                : new Edits(folded, stable, others, EditCache.NONE);
     }
 
     /// The same edits, applied to another assignment.
     Edits unsettled() {
-        return isEmpty() ? NONE : of(Folded.NOTHING, Folded.NOTHING, stream());
+        if (isEmpty()) {
+            return NONE;
+        }
+        return settled.isEmpty()
+                ? new Edits(Folded.NOTHING, settled, open, EditCache.NONE)
+                : of(Folded.NOTHING, Folded.NOTHING, stream());
     }
 
     /// The position of the last edit that is settled or folded.
@@ -250,24 +291,21 @@ final class Edits implements Weighed {
     /// Drops seen increments that have no effect beside `totals`, so that equal histories give
     /// equal states.
     Edits relevant(OriginTotals totals) {
-        return isEmpty() ? this : withSeen(totals::relevant);
+        return withSeen(totals::relevant, least -> totals.relevant(least) != least);
     }
 
     /// Replaces the seen increments of each edit.
     Edits withSeen(UnaryOperator<List<OriginTotals.Base>> rule) {
-        if (isEmpty() || stream().allMatch(entry -> rule.apply(entry.seen) == entry.seen)) {
-            return this;
-        }
-        return of(
-                folded,
-                settledUpTo(),
-                stream()
-                        .map(entry ->
-                                new Entry(
-                                        entry.rank,
-                                        entry.dot,
-                                        entry.edit,
-                                        rule.apply(entry.seen))));
+        return withSeen(rule, _ -> true);
+    }
+
+    /// @param mayChange tests the [least increments][EditLog.Sums#least] that some edits have seen
+    private Edits withSeen(
+            UnaryOperator<List<OriginTotals.Base>> rule,
+            Predicate<List<OriginTotals.Base>> mayChange) {
+        return isEmpty()
+                ? this
+                : with(settled.withSeen(rule, mayChange), open.withSeen(rule, mayChange));
     }
 
     /// Either both sides apply to the same assignment, or the assignment of one side is not
@@ -328,7 +366,7 @@ final class Edits implements Weighed {
         }
         return folded instanceof Folded.Nothing && !on.isEmpty()
                 ? on
-                : open.isEmpty() ? DotSet.EMPTY : open.first().dot;
+                : open.isEmpty() ? DotSet.EMPTY : open.first().dot();
     }
 
     /// Settles the edits as far as `stable` and the quota allow.
@@ -337,7 +375,7 @@ final class Edits implements Weighed {
             return this;
         }
         var more = settled;
-        var upTo = Folded.NOTHING;
+        Folded upTo = Folded.NOTHING;
         var count = 0;
         for (var entry : open) {
             if (!stable.contains(entry.dot) || !quota.allowsMore(count)) {
@@ -401,7 +439,7 @@ final class Edits implements Weighed {
     }
 
     private static Edits read(CausalReader in, Function<CausalReader, EditLog> readLog) {
-        var kind = in.readVarint(HIGHEST_RANK + 2, "a rank");
+        var kind = in.readVarint(EditRanks.HIGHEST + 2, "a rank");
         if (kind == 0) {
             return NONE;
         }
@@ -457,68 +495,5 @@ final class Edits implements Weighed {
     @Override
     public String toString() {
         return "folded %s, settled %s, open %s".formatted(folded, settled, open);
-    }
-
-    /// The bytes of a string after the last edit of each origin, so that a read applies only new
-    /// edits.
-    ///
-    /// An edit of a peer may come before edits that are applied here. It comes after the previous
-    /// edit of that peer, so only the edits since then are applied again.
-    ///
-    /// @param on the assignments and increments for which the bytes are valid
-    /// @param marks in the order of their edits; never changed
-    record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
-
-        static final EditCache NONE = new EditCache(Adjusted.nothing(), List.of());
-
-        record Mark(Entry entry, Editing after) {}
-
-        /// The part that stays valid when an edit is added.
-        EditCache before(Entry added) {
-            var valid = marks.size();
-            while (valid > 0 && marks.get(valid - 1).entry.compareTo(added) > 0) {
-                valid--;
-            }
-            return valid == marks.size()
-                    ? this
-                    : new EditCache(on, List.copyOf(marks.subList(0, valid)));
-        }
-
-        /// The part that stays valid when edits are folded into the assignment.
-        EditCache folded(Folded upTo, Adjusted<Bytes> before, Adjusted<Bytes> after) {
-            return on == before
-                    ? new EditCache(
-                            after,
-                            marks.stream().filter(mark -> !upTo.reaches(mark.entry)).toList())
-                    : NONE;
-        }
-
-        /// The cache with all edits applied. There is at least one.
-        EditCache completed(Adjusted<Bytes> adjusted, EditLog settled, EditLog open) {
-            var isValid = on == adjusted && !marks.isEmpty();
-            if (isValid && marks.getLast().entry == (open.isEmpty() ? settled : open).last()) {
-                return this;
-            }
-            var place = isValid ? marks.getLast().entry.place() : Folded.NOTHING;
-            var editing = isValid ? editing() : Editing.of(adjusted);
-            var newer = new ArrayList<>(isValid ? marks : List.<Mark>of());
-            for (var log : List.of(settled, open)) {
-                for (var entry : log.after(place)) {
-                    editing = editing.apply(entry);
-                    for (var i = newer.size() - 1; i >= 0; i--) {
-                        if (newer.get(i).entry.dot().replica().equals(entry.dot().replica())) {
-                            newer.remove(i);
-                        }
-                    }
-                    newer.add(new Mark(entry, editing));
-                }
-            }
-            return new EditCache(adjusted, newer);
-        }
-
-        /// The bytes after the last applied edit.
-        Editing editing() {
-            return marks.getLast().after;
-        }
     }
 }

@@ -392,7 +392,8 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
         };
     }
 
-    private List<StreamEntry> all(StreamId id) {
+    /// The entries with an id. Clients may have chosen the same one at several replicas.
+    public List<StreamEntry> all(StreamId id) {
         return range(id, id, Integer.MAX_VALUE);
     }
 

@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
+import io.minidote.base.FewElements;
 import io.minidote.clock.CausalReader;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
@@ -201,6 +202,26 @@ public final class FieldAssignments {
             effects[i] = new Field.Effect<>(field, fields.get(field).assigning(string.getValue()));
         }
         return new Effect.Assign(List.of(effects));
+    }
+
+    /// See [Crdt#underRules]. A bulk effect has seen no increments, so no rule concerns it.
+    static Effect underRules(Effect effect, Fields fields, Stamp stamp, int level) {
+        if (effect instanceof Effect.Update(var update)) {
+            var ruled = fields.underRules(update, stamp, level);
+            return ruled.effect() == update.effect() ? effect : new Effect.Update(ruled);
+        }
+        if (effect instanceof Effect.Assign(var all)
+                && !(all instanceof BulkList<?>)
+                && FewElements.anyMatch(all, FieldAssignments::hasSeenIncrements)) {
+            var ruled = new ArrayList<>(all);
+            ruled.replaceAll(each -> fields.underRules(each, stamp, level));
+            return new Effect.Assign(ruled);
+        }
+        return effect;
+    }
+
+    private static boolean hasSeenIncrements(Field.Effect<?, ?, ?> effect) {
+        return effect.effect() instanceof StringValue.Effect.Assign it && !it.seen().isEmpty();
     }
 
     private static Effect effect(BulkEntries bulk) {

@@ -179,6 +179,19 @@ record Fields(
         return effect(field, get(field).confirm(effect.effect(), self));
     }
 
+    /// See [Crdt#underRules]. Only the rules of edits read the object, so no other is looked up.
+    <S extends Crdt<S, O, E>, O, E> Field.Effect<S, O, E> underRules(
+            Field.Effect<S, O, E> effect, Stamp stamp, int level) {
+        var field = effect.field();
+        var inner = effect.effect();
+        var mayEdit =
+                inner instanceof StringValue.Effect.Edited
+                        || inner instanceof Field.Effect
+                        || inner instanceof RecursiveResetMap.Effect.Update;
+        var ruled = (mayEdit ? get(field) : field.type().empty()).underRules(inner, stamp, level);
+        return ruled == inner ? effect : new Field.Effect<>(field, ruled);
+    }
+
     private static <S extends Crdt<S, O, E>, O, E> Prepared<Field.Effect<?, ?, ?>> effect(
             Field<S, O, E> field, Prepared<E> prepared) {
         return switch (prepared) {

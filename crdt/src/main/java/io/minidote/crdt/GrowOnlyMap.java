@@ -61,6 +61,11 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
+    public Field.Effect<?, ?, ?> underRules(Field.Effect<?, ?, ?> effect, Stamp stamp, int level) {
+        return fields.underRules(effect, stamp, level);
+    }
+
+    @Override
     public Prepared<Field.Effect<?, ?, ?>> confirm(Field.Effect<?, ?, ?> effect, ReplicaId self) {
         return fields.confirm(effect, self);
     }

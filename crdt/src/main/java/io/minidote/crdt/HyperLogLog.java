@@ -115,9 +115,19 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
                             adds.plus(Sums.ZERO, begins, stamp.dot()),
                             registers.with(added),
                             open.with(added.asAdded(), stamp));
-            case Effect.Reset(var seen) ->
-                    of(adds.without(seen, stamp), Registers.NONE, open.without(stamp::saw));
+            case Effect.Reset(var seen) -> reset(adds.without(seen, stamp), stamp);
         };
+    }
+
+    /// Of many concurrent resets, only the first passes the claims that stay.
+    private HyperLogLog reset(OriginTotals left, Stamp stamp) {
+        if (!left.live()) {
+            return new HyperLogLog(left, Registers.NONE, Claims.NONE);
+        }
+        var rest = open.without(stamp);
+        return open.areAll()
+                ? new HyperLogLog(left, registers.lowered(open.seenBy(stamp), rest::has), rest)
+                : of(left, Registers.NONE, rest);
     }
 
     @Override

@@ -121,6 +121,11 @@ public final class PendingEntries implements Iterable<Pending>, Weighed {
         return walk(all, id, this::pending);
     }
 
+    /// The entries with several deliveries.
+    public Iterable<Pending> contested() {
+        return walk(contested, StreamId.ZERO, at -> pending(all.seek(at.order(), at.name())));
+    }
+
     /// The entries of one consumer from an id on.
     public Iterable<Pending> of(Bytes consumer, StreamId from) {
         return walk(owned(consumer), from, at -> pending(all.seek(at.order(), at.name())));

@@ -471,6 +471,11 @@ public record RecursiveResetMap(Fields fields)
         return resets.isEmpty() ? Prepared.nothing() : Prepared.as(new Effect.Remove(resets));
     }
 
+    @Override
+    public Effect underRules(Effect effect, Stamp stamp, int level) {
+        return FieldAssignments.underRules(effect, fields, stamp, level);
+    }
+
     /// Assignments and resets are always valid.
     @Override
     public Prepared<Effect> confirm(Effect effect, ReplicaId self) {

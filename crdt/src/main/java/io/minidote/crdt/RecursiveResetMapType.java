@@ -78,7 +78,8 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
-            case Effect.Assign _, Effect.Clear _, Effect.ClearWithLives _ -> 0;
+            case Effect.Assign(BulkList<?> _), Effect.Clear _, Effect.ClearWithLives _ -> 0;
+            case Effect.Assign(var all) -> all.stream().mapToInt(Fields::level).max().orElse(0);
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
         };

@@ -17,6 +17,7 @@ import io.minidote.crdt.registers.Estimate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /// The registers of a HyperLogLog, which estimate the number of different elements (Flajolet, Fusy,
@@ -288,6 +289,49 @@ public final class Registers implements Weighed {
         System.arraycopy(claims, from, all, size, claims.length - from);
         size += claims.length - from;
         return ofSorted(size == all.length ? all : Arrays.copyOf(all, size));
+    }
+
+    /// The registers after some claims may have gone.
+    ///
+    /// @param stays whether a claim is still there
+    Registers lowered(int[] gone, IntPredicate stays) {
+        var highest = Arrays.stream(gone).filter(it -> rankOf(register(it)) == rank(it));
+        var lost = highest.filter(stays.negate()).sorted().toArray();
+        if (lost.length == 0) {
+            return this;
+        }
+        var lower = IntStream.builder();
+        for (var claim : lost) {
+            IntStream.range(claim - rank(claim) + 1, claim).filter(stays).forEach(lower);
+        }
+        return without(lost).with(of(lower.build()));
+    }
+
+    /// @param lost claims of these registers, in ascending order
+    private Registers without(int[] lost) {
+        if (size() - lost.length <= MOST_CLAIMS) {
+            var all = allClaims();
+            var left = new int[all.length - lost.length];
+            var from = 0;
+            for (var i = 0; i <= lost.length; i++) {
+                var to = i < lost.length ? Arrays.binarySearch(all, lost[i]) : all.length;
+                System.arraycopy(all, from, left, from - i, to - from);
+                from = to + 1;
+            }
+            return ofSorted(left);
+        }
+        var lower = pages.clone();
+        var counted = counts.clone();
+        for (var claim : lost) {
+            var page = register(claim) / PAGE;
+            if (lower[page] == pages[page]) {
+                lower[page] = pages[page].clone();
+            }
+            lower[page][register(claim) % PAGE] = 0;
+            counted[rank(claim)]--;
+            counted[0]++;
+        }
+        return new Registers(NONE.claims, lower, counted);
     }
 
     /// Only the registers with a higher rank than in `others`.

@@ -2,9 +2,12 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.FewElements;
 import io.minidote.base.Quota;
 import io.minidote.base.TreeEditor;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.ScoredSet.Added;
+import io.minidote.crdt.ScoredSet.AddedIf;
 import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.ScoredSet.Operation;
@@ -22,6 +25,7 @@ import io.minidote.crdt.entries.EntryUndo;
 import io.minidote.crdt.entries.HidingReset;
 import io.minidote.crdt.entries.RankEntries;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -131,6 +135,43 @@ final class ScoreEditor {
         var beaten = ConcurrentScores.beaten(adjusted);
         var left = adjusted.assigned().without(dot -> stable.contains(dot) && beaten.contains(dot));
         return adjusted.stabilize(left, stable);
+    }
+
+    /// The same effect, whose adds undo the increases that they have seen. A conditional add may
+    /// get increases to undo when it is confirmed.
+    static Effect undoing(Effect effect) {
+        if (effect instanceof Effect.AddIf(var condition, var members)) {
+            var all = new ArrayList<>(members);
+            all.replaceAll(it -> new AddedIf(it.member(), it.score(), it.seen(), true));
+            return new Effect.AddIf(condition, all);
+        }
+        if (effect instanceof Effect.Add(var members)
+                && !(members instanceof BulkList<?>)
+                && FewElements.anyMatch(members, it -> !it.seen().isEmpty())) {
+            var all = new ArrayList<>(members);
+            all.replaceAll(it -> new Added(it.member(), it.score(), it.seen(), true));
+            return new Effect.Add(all);
+        }
+        return effect;
+    }
+
+    void add(Added added, Stamp stamp) {
+        change(
+                added.member(),
+                one ->
+                        added.undoes()
+                                ? one.replace(added.score(), added.seen(), stamp)
+                                : one.assign(added.score(), added.seen(), stamp));
+    }
+
+    void add(ScoredSet.Condition condition, AddedIf added, Stamp stamp) {
+        var given = new ScoredSet.Conditional(condition, added.score());
+        change(
+                added.member(),
+                one ->
+                        added.undoes()
+                                ? one.replaceOn(given, added.seen(), stamp)
+                                : one.assignOn(given, added.seen(), stamp));
     }
 
     void change(Bytes member, UnaryOperator<Adjusted<Given>> rule) {
@@ -260,9 +301,7 @@ final class ScoreEditor {
         static Effect effect(BulkEntries bulk) {
             return new Effect.Add(
                     new BulkList<>(
-                            bulk,
-                            (member, value) ->
-                                    new ScoredSet.Added(member, score(value), List.of())));
+                            bulk, (member, value) -> new Added(member, score(value), List.of())));
         }
 
         static ScoredSet adopt(ScoredSet earlier, BulkEntries bulk, Stamp stamp) {

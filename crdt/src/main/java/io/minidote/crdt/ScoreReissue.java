@@ -42,7 +42,7 @@ final class ScoreReissue {
             case Effect.Add(var added) -> {
                 var scores = new TreeMap<Bytes, ScoredSet.Score>();
                 for (var each : added) {
-                    if (wins(each.member(), each.score(), each.seen())) {
+                    if (wins(each.member(), each.score(), each.seen(), each.undoes())) {
                         scores.put(each.member(), each.score());
                     }
                 }
@@ -70,7 +70,8 @@ final class ScoreReissue {
                     each.seen().stream()
                             .map(base -> new OriginTotals.Seen(base.origin(), base.total()))
                             .toList();
-            if (wins(each.member(), new ScoredSet.Conditional(condition, each.score()), seen)) {
+            var given = new ScoredSet.Conditional(condition, each.score());
+            if (wins(each.member(), given, seen, each.undoes())) {
                 var bases = scoreOf(each.member()).totals().bases();
                 winners.add(new ScoredSet.AddedIf(each.member(), each.score(), bases));
             }
@@ -81,12 +82,15 @@ final class ScoreReissue {
     }
 
     /// Whether clients would see a score beside those that the original had not seen.
-    private boolean wins(Bytes member, Given given, List<OriginTotals.Seen> seen) {
+    private boolean wins(Bytes member, Given given, List<OriginTotals.Seen> seen, boolean undoes) {
         var score = scoreOf(member);
         var own = new Adjusted.Assigned<>(original.time(), given, score.totals().bases());
         var all = score.assigned().without(original::saw).with(original.stamp().dot(), own);
         var shown = shown(new Adjusted<>(all, score.totals()));
         if (shown == null || !shown.dot().equals(original.stamp().dot())) {
+            if (undoes && Rivals.sawShownIncrements(score, shown, original)) {
+                refused = member;
+            }
             Rivals.noteLoss(original.in(member));
             return false;
         }

@@ -220,16 +220,27 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     /// @param seen the increases its issuer had seen, except in its own transaction
-    public record Added(Bytes member, Score score, List<OriginTotals.Seen> seen) {
+    /// @param undoes whether it undoes them, as from format level 8 on; false if there are none
+    public record Added(Bytes member, Score score, List<OriginTotals.Seen> seen, boolean undoes) {
         public Added {
             seen = List.copyOf(seen);
+            undoes &= !seen.isEmpty();
+        }
+
+        public Added(Bytes member, Score score, List<OriginTotals.Seen> seen) {
+            this(member, score, seen, false);
         }
     }
 
     /// @param seen the increases its issuer had seen, and all of its own replica
-    public record AddedIf(Bytes member, Score score, List<OriginTotals.Base> seen) {
+    /// @param undoes whether it undoes them, as from format level 8 on
+    public record AddedIf(Bytes member, Score score, List<OriginTotals.Base> seen, boolean undoes) {
         public AddedIf {
             seen = List.copyOf(seen);
+        }
+
+        public AddedIf(Bytes member, Score score, List<OriginTotals.Base> seen) {
+            this(member, score, seen, false);
         }
     }
 
@@ -422,6 +433,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
+    public Effect underRules(Effect effect, Stamp stamp, int level) {
+        return Capability.UNDOING_ASSIGNMENTS.isIn(level) ? ScoreEditor.undoing(effect) : effect;
+    }
+
+    @Override
     public Prepared<Effect> confirm(Effect effect, ReplicaId self) {
         return Prepared.as(
                 switch (effect) {
@@ -436,7 +452,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     private AddedIf withOwn(AddedIf added, ReplicaId self) {
         var seen = of(added.member()).totals().withOwn(added.seen(), self);
-        return new AddedIf(added.member(), added.score(), seen);
+        return new AddedIf(added.member(), added.score(), seen, added.undoes());
     }
 
     /// A transaction is atomic. An add or a remove therefore undoes earlier increases of its member
@@ -473,14 +489,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
             }
             case Effect.Add(var added) -> {
                 for (var each : added) {
-                    editor.change(
-                            each.member(), one -> one.assign(each.score(), each.seen(), stamp));
+                    editor.add(each, stamp);
                 }
             }
             case Effect.AddIf(var condition, var added) -> {
                 for (var each : added) {
-                    var given = new Conditional(condition, each.score());
-                    editor.change(each.member(), one -> one.assignOn(given, each.seen(), stamp));
+                    editor.add(condition, each, stamp);
                 }
             }
             case Effect.Increase(var member, var by, var begins) ->

@@ -5,6 +5,8 @@ import static io.minidote.crdt.Syntax.parsed;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
+import io.minidote.base.FewElements;
 import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -53,6 +55,8 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     private static final int ADD_IF = 5;
     private static final int RETAIN = 6;
     private static final int ADD_BULK = 7;
+    private static final int REPLACE = 8;
+    private static final int REPLACE_IF = 9;
 
     /// Prefix of a score that was given under a condition; the number of the condition is added to
     /// it. These bits are a NaN, and no score is a NaN.
@@ -198,6 +202,11 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     }
 
     @Override
+    public int effectLevel(Effect effect) {
+        return undoes(effect) ? Capability.UNDOING_ASSIGNMENTS.level() : 0;
+    }
+
+    @Override
     public void writeEffect(Effect effect, CausalWriter out) {
         switch (effect) {
             case Effect.Add(BulkList<Added> members) -> {
@@ -205,7 +214,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                 members.bulk().write(out);
             }
             case Effect.Add(var members) -> {
-                out.writeByte(ADD);
+                out.writeByte(undoes(effect) ? REPLACE : ADD);
                 out.writeVarint(members.size());
                 for (var each : members) {
                     out.writeBytes(each.member());
@@ -234,7 +243,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                 writeSeen(out, increased);
             }
             case Effect.AddIf(var condition, var members) -> {
-                out.writeByte(ADD_IF);
+                out.writeByte(undoes(effect) ? REPLACE_IF : ADD_IF);
                 out.writeVarint(CONDITIONS.indexOf(condition));
                 out.writeVarint(members.size());
                 for (var each : members) {
@@ -248,7 +257,30 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public Effect readEffect(CausalReader in) {
-        return switch (Codes.readKind(in, ADD_BULK)) {
+        var start = in.position();
+        var kind = Codes.readKind(in, REPLACE_IF);
+        if (kind < REPLACE) {
+            return readEffect(kind, in);
+        }
+        var effect = ScoreEditor.undoing(readEffect(kind == REPLACE ? ADD : ADD_IF, in));
+        if (!undoes(effect)) {
+            throw in.malformed(start, "an add that has seen increases", "none");
+        }
+        return effect;
+    }
+
+    /// Whether it is an add that undoes the increases it has seen.
+    private static boolean undoes(Effect effect) {
+        return switch (effect) {
+            case Effect.Add(BulkList<Added> _) -> false;
+            case Effect.Add(var members) -> FewElements.anyMatch(members, Added::undoes);
+            case Effect.AddIf(_, var members) -> FewElements.anyMatch(members, AddedIf::undoes);
+            default -> false;
+        };
+    }
+
+    private static Effect readEffect(int kind, CausalReader in) {
+        return switch (kind) {
             case ADD_BULK -> ScoreEditor.Bulk.effect(BulkEntries.read(BulkForm.SCORES, in));
             case ADD ->
                     new Effect.Add(

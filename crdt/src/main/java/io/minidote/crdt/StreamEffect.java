@@ -66,6 +66,9 @@ public sealed interface StreamEffect {
         }
     }
 
+    /// See [StreamOperation.AddPending]. Needs format level 8.
+    record AddPending(Bytes group, Bytes consumer, long millis, Claimed entry) implements OfGroup {}
+
     record Acknowledge(Bytes group, List<StreamId> ids) implements OfGroup {
         public Acknowledge {
             ids = List.copyOf(ids);

@@ -74,7 +74,8 @@ public record StreamGroup(
         }
     }
 
-    /// @param deliveries those that no acknowledgement or claim has seen: the newest counts
+    /// @param deliveries those that no acknowledgement or claim has seen. The newest counts, or one
+    ///   for each entry with this id
     public record Pending(StreamId id, DotFun<Delivery> deliveries) {
 
         public Delivery delivery() {
@@ -244,6 +245,12 @@ public record StreamGroup(
                     given = given.with(editor.build());
                 }
                 yield given.see(consumer, stamp.time().millis(), stamp);
+            }
+            case StreamEffect.AddPending(_, var consumer, var millis, var entry) -> {
+                var delivery = new Delivery(consumer, millis, entry.deliveries(), stamp.time());
+                var editor = pending.edit();
+                editor.change(entry.id(), before -> before.with(stamp.dot(), delivery));
+                yield with(editor.build()).see(consumer, active(consumer), stamp);
             }
             case StreamEffect.Acknowledge(_, var ids) -> {
                 var editor = pending.edit();

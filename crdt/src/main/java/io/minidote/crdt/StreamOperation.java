@@ -18,7 +18,7 @@ public sealed interface StreamOperation {
 
     /// Adds an entry with a new id.
     ///
-    /// @param millis the time in the id, unless the last id has a later one
+    /// @param millis the time in the id, unless the last id has a later one; 0 for the present time
     record Append(long millis, List<Bytes> words) implements StreamOperation {
         public Append {
             words = NullCheck.copy(words, "words");
@@ -103,6 +103,12 @@ public sealed interface StreamOperation {
             entries = NullCheck.copy(entries, "entries");
         }
     }
+
+    /// Makes an id pending once more, beside its other deliveries. Several entries share it.
+    ///
+    /// @param millis recorded as the time of the delivery
+    record AddPending(Bytes group, Bytes consumer, long millis, Claimed entry)
+            implements StreamOperation {}
 
     /// @param deliveries recorded as the number of deliveries
     record Claimed(StreamId id, long deliveries) implements Comparable<Claimed> {

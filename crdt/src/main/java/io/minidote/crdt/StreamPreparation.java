@@ -76,6 +76,12 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                                     group, consumer, Math.max(0, seen), Math.max(0, active)));
             case StreamOperation.Acknowledge(var group, var ids) ->
                     ofGroup(new StreamEffect.Acknowledge(group, sorted(ids)));
+            case StreamOperation.AddPending(_, _, _, var entry) when entry.deliveries() < 0 ->
+                    Prepared.refused("the deliveries of entries count from 0");
+            case StreamOperation.AddPending(var group, var consumer, var millis, var entry) ->
+                    ofGroup(
+                            new StreamEffect.AddPending(
+                                    group, consumer, Math.max(0, millis), entry));
             case StreamOperation.Claim(_, _, _, var entries)
                     when entries.stream().anyMatch(entry -> entry.deliveries() < 0) ->
                     Prepared.refused("the deliveries of entries count from 0");

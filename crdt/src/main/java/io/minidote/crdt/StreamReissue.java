@@ -146,7 +146,9 @@ final class StreamReissue {
                     ifSeen(
                             group.places().dots(),
                             new StreamEffect.MoveGroup(name, after, seenUpTo(after)));
-            case StreamEffect.CreateConsumer _, StreamEffect.RestoreConsumer _ ->
+            case StreamEffect.CreateConsumer _,
+                    StreamEffect.RestoreConsumer _,
+                    StreamEffect.AddPending _ ->
                     Prepared.as(effect);
             case StreamEffect.DeleteConsumer(_, var consumer) -> {
                 var events = group.consumers().find(consumer);

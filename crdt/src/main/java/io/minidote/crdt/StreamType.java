@@ -4,11 +4,13 @@ import static io.minidote.crdt.Syntax.malformed;
 import static io.minidote.crdt.Syntax.parsed;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.dots.Codes;
@@ -43,6 +45,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     private static final int ACKNOWLEDGE = 12;
     private static final int CLAIM = 13;
     private static final int RESTORE_CONSUMER = 14;
+    private static final int ADD_PENDING = 15;
 
     StreamType() {
         super(
@@ -54,6 +57,13 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     // --- operations
+
+    @Override
+    public StreamOperation dated(StreamOperation operation, HybridTime now) {
+        return operation instanceof StreamOperation.Append(var millis, var words) && millis == 0
+                ? new StreamOperation.Append(now.millis(), words)
+                : operation;
+    }
 
     @Override
     public List<Syntax<StreamOperation>> operations() {
@@ -184,6 +194,11 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     @Override
+    public int effectLevel(StreamEffect effect) {
+        return effect instanceof StreamEffect.AddPending ? Capability.EQUAL_IDS.level() : 0;
+    }
+
+    @Override
     public boolean removes(StreamEffect effect) {
         return switch (effect) {
             case StreamEffect.Delete _,
@@ -200,6 +215,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                     StreamEffect.CreateConsumer _,
                     StreamEffect.RestoreConsumer _,
                     StreamEffect.Deliver _,
+                    StreamEffect.AddPending _,
                     StreamEffect.Claim _ ->
                     false;
         };
@@ -249,6 +265,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
             case StreamEffect.Deliver _ -> DELIVER;
             case StreamEffect.Acknowledge _ -> ACKNOWLEDGE;
             case StreamEffect.Claim _ -> CLAIM;
+            case StreamEffect.AddPending _ -> ADD_PENDING;
             case StreamEffect.RestoreConsumer _ -> RESTORE_CONSUMER;
         };
     }
@@ -277,6 +294,12 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                 out.writeVarint(seen);
                 out.writeVarint(active);
             }
+            case StreamEffect.AddPending(_, var consumer, var millis, var entry) -> {
+                out.writeBytes(consumer);
+                out.writeVarint(millis);
+                writeId(out, entry.id());
+                out.writeVarint(entry.deliveries());
+            }
             case StreamEffect.Acknowledge(_, var ids) -> writeIds(out, ids);
             case StreamEffect.Claim(_, var consumer, var millis, var entries) -> {
                 out.writeBytes(consumer);
@@ -292,7 +315,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
 
     @Override
     public StreamEffect readEffect(CausalReader in) {
-        var kind = Codes.readKind(in, RESTORE_CONSUMER);
+        var kind = Codes.readKind(in, ADD_PENDING);
         return switch (kind) {
             case ADD ->
                     new StreamEffect.Add(
@@ -318,6 +341,12 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
             case RESTORE_CONSUMER ->
                     new StreamEffect.RestoreConsumer(
                             group, in.readBytes(), readNumber(in), readNumber(in));
+            case ADD_PENDING ->
+                    new StreamEffect.AddPending(
+                            group,
+                            in.readBytes(),
+                            readNumber(in),
+                            new Claimed(readId(in), readNumber(in)));
             case ACKNOWLEDGE -> new StreamEffect.Acknowledge(group, readIds(in));
             default ->
                     new StreamEffect.Claim(

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.PatchedBytes;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -17,15 +18,16 @@ import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.MixedSum;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.Original;
-import io.minidote.crdt.dots.Rivals;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.dots.TotalsFold;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Bytes for which the newest assignment wins, increments that add to every assignment whose issuer
 /// had not seen them, and edits that change a part of the current value: a Redis string for SET,
@@ -36,8 +38,8 @@ import java.util.function.Predicate;
 /// increments. Integer increments apply only if the bytes are an integer at that point, decimal
 /// ones only if they are a number ([Adjusted], [Editing], [MixedSum]).
 ///
-/// An assignment permanently replaces the assignments and edits that it has seen, even if another
-/// assignment wins that has not seen them. Only increments can become visible again in that case.
+/// An assignment permanently replaces all updates that it has seen, even if another assignment wins
+/// that has not seen them. Below format level 8 the increments become visible again in that case.
 ///
 /// @param adjusted the assignments, and the sums of the increments
 /// @param edits those that no assignment and no reset has seen
@@ -54,6 +56,10 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     /// unfolded edits take little memory beside a long string, and no single edit costs a copy of
     /// it.
     private static final int SHARE_FOLDED = 8;
+
+    /// An assignment takes in the edits of its own transaction up to this length. Each costs a
+    /// copy.
+    static final int LONGEST_AMENDED = 4_096;
 
     public sealed interface Operation
             permits Operation.Assign,
@@ -76,9 +82,14 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     public sealed interface Effect {
 
         /// @param seen the increments its issuer had seen, except in its own transaction
-        record Assign(Bytes bytes, List<OriginTotals.Seen> seen) implements Effect {
+        /// @param undoes whether it undoes them, as from format level 8 on
+        record Assign(Bytes bytes, List<OriginTotals.Seen> seen, boolean undoes) implements Effect {
             public Assign {
                 seen = List.copyOf(seen);
+            }
+
+            public Assign(Bytes bytes, List<OriginTotals.Seen> seen) {
+                this(bytes, seen, false);
             }
         }
 
@@ -90,9 +101,16 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
         /// @param rank its place in the order of edits: see [Edits]
         /// @param seen the increments its issuer had seen, and all of its own replica
-        record Edited(Edit edit, long rank, List<OriginTotals.Base> seen) implements Effect {
+        /// @param isTimed whether `rank` counts from the rank of its transaction's time, as from
+        ///   format level 8 on. Then it is mostly 0
+        record Edited(Edit edit, long rank, List<OriginTotals.Base> seen, boolean isTimed)
+                implements Effect {
             public Edited {
                 seen = List.copyOf(seen);
+            }
+
+            public Edited(Edit edit, long rank, List<OriginTotals.Base> seen) {
+                this(edit, rank, seen, false);
             }
         }
 
@@ -117,8 +135,23 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
             case Edit edit ->
                     edit.isEmpty()
                             ? Prepared.nothing()
-                            : edit(edit, edits.nextRank(), adjusted.totals().bases());
+                            : edit(edit, edits.nextRank(), adjusted.totals().bases(), false);
         };
+    }
+
+    @Override
+    public Effect underRules(Effect effect, Stamp stamp, int level) {
+        if (effect instanceof Effect.Assign(var bytes, var seen, _)
+                && !seen.isEmpty()
+                && Capability.UNDOING_ASSIGNMENTS.isIn(level)) {
+            return new Effect.Assign(bytes, seen, true);
+        }
+        if (effect instanceof Effect.Edited(var edit, _, var seen, _)
+                && Capability.TIMED_EDITS.isIn(level)) {
+            var rank = EditRanks.next(edits.last(), edit, stamp);
+            return new Effect.Edited(edit, rank - EditRanks.of(stamp.time()), seen, true);
+        }
+        return effect;
     }
 
     @Override
@@ -126,8 +159,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return switch (effect) {
             case Effect.Increment(var n, _) -> increment(n, self);
             case Effect.IncrementDecimal(var n, _) -> increment(n, self);
-            case Effect.Edited(var edit, var rank, var seen) ->
-                    edit(edit, rank, adjusted.totals().withOwn(seen, self));
+            case Effect.Edited(var edit, var rank, var seen, var isTimed) ->
+                    edit(edit, rank, adjusted.totals().withOwn(seen, self), isTimed);
             case Effect.Assign _, Effect.Reset _ -> Prepared.as(effect);
         };
     }
@@ -137,11 +170,11 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     }
 
     private Prepared<Effect> increment(long n, ReplicaId self) {
-        var shown = integer();
+        var shown = counter();
         if (shown.isEmpty()) {
             return Prepared.refused("value is not an integer or out of range");
         }
-        if (!(Sums.plus(shown.getAsLong(), n) instanceof Long)) {
+        if (!(Sums.plus(shown.get(), n) instanceof Long)) {
             return Prepared.refused("increment or decrement would overflow");
         }
         return Prepared.as(new Effect.Increment(n, adjusted.totals().begins(self)));
@@ -153,7 +186,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 : Prepared.as(new Effect.IncrementDecimal(n, adjusted.totals().begins(self)));
     }
 
-    private Prepared<Effect> edit(Edit edit, long rank, List<OriginTotals.Base> seen) {
+    private Prepared<Effect> edit(
+            Edit edit, long rank, List<OriginTotals.Base> seen, boolean isTimed) {
         var end = edit.reaches();
         if (edit.appends() > 0 && lengthAtMost() + edit.appends() > Edit.LONGEST) {
             end = length() + edit.appends();
@@ -162,7 +196,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 ? Prepared.refused(
                         "an edit reaches at most %d bytes far into a string, not %d"
                                 .formatted(Edit.LONGEST, end))
-                : Prepared.as(new Effect.Edited(edit, rank, seen));
+                : Prepared.as(new Effect.Edited(edit, rank, seen, isTimed));
     }
 
     /// Upper bound of the length, for any order of the edits, without building the bytes.
@@ -189,22 +223,63 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     @Override
     public StringValue apply(Effect effect, Stamp stamp) {
         return switch (effect) {
-            case Effect.Assign(var bytes, var seen) ->
-                    with(adjusted.assign(bytes, seen, stamp), edits.without(stamp::saw));
+            case Effect.Assign(var bytes, var seen, var undoes) when undoes ->
+                    undone(adjusted.replace(bytes, seen, stamp), stamp);
+            case Effect.Assign(var bytes, var seen, _) ->
+                    with(adjusted.assign(bytes, seen, stamp), edits.without(stamp));
             case Effect.Increment(var n, var begins) -> increment(n, begins, stamp);
             case Effect.IncrementDecimal(var n, var begins) ->
                     increment(MixedSum.of(n.exact()), begins, stamp);
-            case Effect.Edited(var edit, var rank, var seen) -> {
-                var totals = adjusted.totals();
-                var relevant = totals.relevant(TotalsFold.covered(seen, totals, stamp.seen()));
-                yield new StringValue(
-                        adjusted, edits.with(new Edits.Entry(rank, stamp.dot(), edit, relevant)));
-            }
-            case Effect.Reset(var seen) -> {
-                var rest = adjusted.reset(seen, stamp);
-                yield with(rest, edits.without(stamp::saw).relevant(rest.totals()));
-            }
+            case Effect.Edited edited -> edit(edited, stamp);
+            case Effect.Reset(var seen) -> undone(adjusted.reset(seen, stamp), stamp);
         };
+    }
+
+    /// The string after an effect that has undone increments.
+    private StringValue undone(Adjusted<Bytes> rest, Stamp stamp) {
+        return with(rest, edits.without(stamp).relevant(rest.totals()));
+    }
+
+    private StringValue edit(Effect.Edited effect, Stamp stamp) {
+        var totals = adjusted.totals();
+        var seen = totals.relevant(TotalsFold.covered(effect.seen(), totals, stamp.seen()));
+        var edit = effect.edit();
+        if (!effect.isTimed()) {
+            return new StringValue(
+                    adjusted, edits.with(new Edits.Entry(effect.rank(), stamp.dot(), edit, seen)));
+        }
+        var amended = amended(edit, stamp);
+        if (amended != null) {
+            return new StringValue(amended, edits);
+        }
+        var rank = EditRanks.of(stamp.time(), effect.rank());
+        var entry = new Edits.Entry(rank, stamp.dot(), edit, seen);
+        return new StringValue(adjusted, edits.raised(stamp.first(), rank).with(entry));
+    }
+
+    /// Makes an edit a part of the assignment that precedes it in its transaction, so that both win
+    /// or lose together. An empty value only makes the key exist, and its edits stay edits.
+    ///
+    /// @return null if there is no such assignment, or another update lies between the two
+    private @Nullable Adjusted<Bytes> amended(Edit edit, Stamp stamp) {
+        var first = stamp.first();
+        if (first.counter() == stamp.dot().counter()) {
+            return null;
+        }
+        for (var entry : adjusted.assigned().entries()) {
+            var own = entry.value();
+            var length = own.value().length();
+            if (entry.replica().equals(first.replica())
+                    && entry.counter() >= first.counter()
+                    && length > 0
+                    && Math.max(length + edit.appends(), edit.reaches()) <= LONGEST_AMENDED
+                    && !edits.hasFrom(entry.dot())
+                    && !adjusted.totals().hasSince(first.replica(), entry.counter())) {
+                var bytes = Editing.apply(PatchedBytes.of(own.value()), edit).whole();
+                return with(entry.dot(), new Adjusted.Assigned<>(own.time(), bytes, own.bases()));
+            }
+        }
+        return null;
     }
 
     private StringValue increment(Number n, boolean begins, Stamp stamp) {
@@ -355,6 +430,18 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 : value().integer();
     }
 
+    /// The integer to which an increment adds. Concurrent increments may have taken it beyond 64
+    /// bits; then it is a [BigInteger], and a further increment can bring it back.
+    public Optional<Number> counter() {
+        var number = edits.isEmpty() ? number() : edits.applyTo(adjusted).number();
+        if (number.isPresent()
+                && (number.get() instanceof Long || number.get() instanceof BigInteger)) {
+            return number;
+        }
+        var shown = value().integer();
+        return shown.isPresent() ? Optional.of(shown.getAsLong()) : Optional.empty();
+    }
+
     /// Includes the bytes by which edits will extend the string once they are folded.
     @Override
     public long weight() {
@@ -474,71 +561,9 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return bytes().slice(from, to);
     }
 
-    /// The least rank of an edit that comes after all edits of this string.
-    public long nextRank() {
-        return edits.nextRank();
-    }
-
-    /// The rules of [Crdt#again] for a string.
-    static final class StringReissue {
-
-        private final StringValue string;
-        private final Original original;
-
-        StringReissue(StringValue string, Original original) {
-            this.string = string;
-            this.original = original;
-        }
-
-        /// An increment is not checked against the present value, as a concurrent one is not.
-        Prepared<Effect> of(Effect effect) {
-            var begins = string.adjusted().totals().begins(original.self());
-            return switch (effect) {
-                case Effect.Increment(var n, _) -> Prepared.as(new Effect.Increment(n, begins));
-                case Effect.IncrementDecimal(var n, _) ->
-                        Prepared.as(new Effect.IncrementDecimal(n, begins));
-                case Effect.Assign assign -> assign(assign);
-                case Effect.Reset(var seen) -> reset(seen);
-                case Effect.Edited(var edit, _, var bases) -> {
-                    var seen =
-                            bases.stream()
-                                    .map(base -> new OriginTotals.Seen(base.origin(), base.total()))
-                                    .toList();
-                    if (!sawAllChanges(seen)) {
-                        original.noteOnce("it is applied after concurrent edits or increments");
-                    }
-                    yield string.prepare(edit, original.self());
-                }
-            };
-        }
-
-        private Prepared<Effect> assign(Effect.Assign assign) {
-            if (!Rivals.isNewest(
-                    string.adjusted().assigned(), original, Adjusted.Assigned::value)) {
-                return Prepared.nothing();
-            }
-            return sawAllChanges(assign.seen())
-                    ? Prepared.as(string.assigning(assign.bytes()))
-                    : Prepared.refused(Rivals.UNSEEN);
-        }
-
-        private boolean sawAllChanges(List<OriginTotals.Seen> seen) {
-            return !string.edits().hasOthers(original::saw)
-                    && Rivals.sawAll(string.adjusted().totals(), seen, original);
-        }
-
-        private Prepared<Effect> reset(List<OriginTotals.Seen> seen) {
-            var adjusted = string.adjusted();
-            var shown = DotFun.newest(adjusted.assigned()).orElse(null);
-            var verdict = Rivals.reset(adjusted, shown, seen, original);
-            var hasUnseenEdits = string.edits().hasOthers(original::saw);
-            if (!hasUnseenEdits && (verdict == Rivals.Verdict.REISSUE || !adjusted.exists())) {
-                return string.prepare(new Operation.Reset(), original.self());
-            }
-            return verdict == Rivals.Verdict.SKIP
-                            && !string.edits().hasOthers(dot -> !original.saw(dot))
-                    ? Prepared.nothing()
-                    : Prepared.refused(Rivals.UNSEEN);
-        }
+    /// Whether `count` further edits, which an earlier state lacks, are known to come after all its
+    /// edits.
+    public boolean continues(StringValue earlier, int count) {
+        return edits.continues(earlier.edits, count);
     }
 }

@@ -4,6 +4,7 @@ import static io.minidote.crdt.Syntax.malformed;
 import static io.minidote.crdt.Syntax.parsed;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.StringValue.Effect;
@@ -27,6 +28,8 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     private static final int RESET = 3;
     private static final int EDITED = 4;
     private static final int INCREMENT_DECIMAL = 5;
+    private static final int REPLACE = 6;
+    private static final int TIMED_EDIT = 7;
 
     StringValueType() {
         super(
@@ -181,6 +184,20 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         return effect instanceof Effect.Reset;
     }
 
+    @Override
+    public int effectLevel(Effect effect) {
+        return switch (effect) {
+            case Effect.Assign it when it.undoes() -> Capability.UNDOING_ASSIGNMENTS.level();
+            case Effect.Edited it when it.isTimed() -> Capability.TIMED_EDITS.level();
+            default -> 0;
+        };
+    }
+
+    @Override
+    public int stateLevel(StringValue state) {
+        return state.edits().last().rank() < EditRanks.TIMED ? 0 : Capability.TIMED_EDITS.level();
+    }
+
     /// Strings of any length are kept as bytes, because these cost little to copy. A long string
     /// that was edited is not: its next use is likely to need only a part.
     @Override
@@ -194,8 +211,8 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     @Override
     public void writeEffect(Effect effect, CausalWriter out) {
         switch (effect) {
-            case Effect.Assign(var bytes, var seen) -> {
-                out.writeByte(ASSIGN);
+            case Effect.Assign(var bytes, var seen, var undoes) -> {
+                out.writeByte(undoes ? REPLACE : ASSIGN);
                 out.writeBytes(bytes);
                 OriginTotals.writeSeen(out, seen, Codes.Sum.MIXED);
             }
@@ -209,9 +226,14 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                 out.writeBoolean(begins);
                 Codes.writeDecimal(out, n.exact());
             }
-            case Effect.Edited(var edit, var rank, var seen) -> {
-                out.writeByte(EDITED);
-                out.writeVarint(rank);
+            case Effect.Edited(var edit, var rank, var seen, var isTimed) -> {
+                if (isTimed) {
+                    out.writeByte(TIMED_EDIT);
+                    out.writeSigned(rank);
+                } else {
+                    out.writeByte(EDITED);
+                    out.writeVarint(rank);
+                }
                 Edit.write(edit, out);
                 OriginTotals.writeBases(out, seen, Codes.Sum.MIXED);
             }
@@ -224,17 +246,22 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
 
     @Override
     public Effect readEffect(CausalReader in) {
-        return switch (Codes.readKind(in, INCREMENT_DECIMAL)) {
-            case ASSIGN ->
-                    new Effect.Assign(in.readBytes(), OriginTotals.readSeen(in, Codes.Sum.MIXED));
+        var kind = Codes.readKind(in, TIMED_EDIT);
+        return switch (kind) {
+            case ASSIGN, REPLACE -> {
+                var bytes = in.readBytes();
+                var seen = OriginTotals.readSeen(in, Codes.Sum.MIXED);
+                yield new Effect.Assign(bytes, seen, kind == REPLACE);
+            }
             case INCREMENT -> {
                 var begins = in.readBoolean();
                 yield new Effect.Increment(in.readSigned(), begins);
             }
-            case EDITED -> {
-                var rank = in.readCounter();
+            case EDITED, TIMED_EDIT -> {
+                var rank = kind == EDITED ? in.readCounter() : in.readSigned();
                 var edit = Edit.read(in);
-                yield new Effect.Edited(edit, rank, OriginTotals.readBases(in, Codes.Sum.MIXED));
+                var seen = OriginTotals.readBases(in, Codes.Sum.MIXED);
+                yield new Effect.Edited(edit, rank, seen, kind == TIMED_EDIT);
             }
             case INCREMENT_DECIMAL -> {
                 var begins = in.readBoolean();

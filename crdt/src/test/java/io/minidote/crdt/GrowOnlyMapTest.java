@@ -50,6 +50,11 @@ class GrowOnlyMapTest
     }
 
     @Override
+    public boolean hasLevels() {
+        return true;
+    }
+
+    @Override
     DataType<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>> type() {
         return GrowOnlyMap.TYPE;
     }

@@ -15,8 +15,15 @@ record History<O>(List<Event<O>> events) {
     /// @param number greater than the numbers of all events that it can have seen
     /// @param seen the numbers of the events that it had seen
     /// @param transaction equal for the operations of one transaction
+    /// @param level the format level at which it was made
     record Event<O>(
-            O operation, int number, BitSet seen, Dot transaction, Dot dot, HybridTime time) {
+            O operation,
+            int number,
+            BitSet seen,
+            Dot transaction,
+            Dot dot,
+            HybridTime time,
+            int level) {
 
         boolean saw(Event<?> other) {
             return seen.get(other.number);

@@ -67,7 +67,8 @@ record MapMeaning<M>(
                 event.seen(),
                 event.transaction(),
                 event.dot(),
-                event.time());
+                event.time(),
+                event.level());
     }
 
     @Override

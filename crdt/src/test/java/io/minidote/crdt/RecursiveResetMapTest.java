@@ -154,6 +154,11 @@ class RecursiveResetMapTest extends CrdtContract<RecursiveResetMap, Operation, E
     }
 
     @Override
+    public boolean hasLevels() {
+        return true;
+    }
+
+    @Override
     DataType<RecursiveResetMap, Operation, Effect> type() {
         return RecursiveResetMap.TYPE;
     }

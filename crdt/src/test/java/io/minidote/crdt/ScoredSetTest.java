@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -122,7 +123,7 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
 
     /// An increase counts if no remove of its member and no reset has seen it, and if no
     /// unconditional add follows it in its own transaction, because a transaction is atomic.
-    private static List<Event<Operation>> increases(History<Operation> history, Bytes member) {
+    private List<Event<Operation>> increases(History<Operation> history, Bytes member) {
         return history.stream()
                 .filter(event ->
                         event.operation() instanceof Operation.Increase(var of, _)
@@ -135,7 +136,42 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
                                                                 instanceof Operation.Add(var scores)
                                                         && scores.containsKey(member)
                                                         && later.follows(event)))
+                .filter(event ->
+                        history.stream().noneMatch(add -> undoes(history, add, event, member)))
                 .toList();
+    }
+
+    /// From format level 8 on, an add undoes the increases that precede it. Of those that it has
+    /// not seen, it undoes none if its transaction takes an earlier increase back.
+    private boolean undoes(
+            History<Operation> history,
+            Event<Operation> add,
+            Event<Operation> increase,
+            Bytes member) {
+        if (!Capability.UNDOING_ASSIGNMENTS.isIn(add.level())
+                || !precedes(increase, add)
+                || !adds(history, add, member)) {
+            return false;
+        }
+        var isAfterIncrease =
+                history.stream()
+                        .filter(add::follows)
+                        .anyMatch(it ->
+                                it.operation() instanceof Operation.Increase(var of, _)
+                                        && of.equals(member)
+                                        && history.after(it)
+                                                .noneMatch(next ->
+                                                        add.follows(next)
+                                                                && takesBack(next, member)));
+        return add.saw(increase)
+                || !isAfterIncrease
+                || history.after(add).noneMatch(it -> it.follows(add) && takesBack(it, member));
+    }
+
+    private static boolean takesBack(Event<Operation> event, Bytes member) {
+        return removes(event.operation(), member)
+                || event.operation() instanceof Operation.Add(var scores)
+                        && scores.containsKey(member);
     }
 
     /// A conditional add follows the increases that it has seen, and all earlier ones of its own
@@ -201,6 +237,11 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
     @Override
     public boolean exists(History<Operation> history) {
         return !value(history).isEmpty();
+    }
+
+    @Override
+    public boolean hasLevels() {
+        return true;
     }
 
     @Override
@@ -286,6 +327,10 @@ class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
     @Override
     Map<String, Twist<ScoredSet, Operation, Effect>> broken() {
         return Map.of(
+                "an increase returns although its replica has replaced the score",
+                Twist.keepsEarlierRules(effect -> effect instanceof Effect.Add),
+                "the same after a conditional add",
+                Twist.keepsEarlierRules(effect -> effect instanceof Effect.AddIf),
                 "a remove silences adds it has not seen",
                 Twist.silencesTheUnseen(effect -> effect instanceof Effect.Remove),
                 "an add silences adds it has not seen",

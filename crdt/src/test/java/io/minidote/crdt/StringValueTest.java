@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Quota;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
@@ -41,7 +43,7 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
     public Bytes value(History<Operation> history) {
         var newest = newest(history);
         var left = increments(history, newest);
-        var shown = newest.map(event -> ((Operation.Assign) event.operation()).bytes());
+        var shown = newest.map(event -> amendments(history, event).getLast().getValue());
         for (var edit : edits(history)) {
             var counted = left.stream().filter(event -> precedes(event, edit)).toList();
             left.removeAll(counted);
@@ -72,7 +74,8 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
     }
 
     /// An increment counts if neither the newest assignment nor any reset has seen it, and if no
-    /// assignment follows it in its own transaction, because a transaction is atomic.
+    /// assignment follows it in its own transaction, because a transaction is atomic. From format
+    /// level 8 on, every assignment that has seen it undoes it.
     private static List<Event<Operation>> increments(
             History<Operation> history, Optional<Event<Operation>> newest) {
         return history.stream()
@@ -83,7 +86,9 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                                 .noneMatch(later ->
                                         later.operation() instanceof Operation.Reset
                                                 || later.operation() instanceof Operation.Assign
-                                                        && later.follows(event)))
+                                                        && (later.follows(event)
+                                                                || Capability.UNDOING_ASSIGNMENTS
+                                                                        .isIn(later.level()))))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -125,34 +130,84 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                 Bytes.of(all.signum() == 0 ? "0" : all.stripTrailingZeros().toPlainString()));
     }
 
-    /// The edits that change something and that no assignment or reset has seen. An edit comes
-    /// after the longest chain of edits that it has seen; dots order edits with chains of equal
-    /// length.
-    private static List<Event<Operation>> edits(History<Operation> history) {
-        var ranks = new HashMap<Integer, Integer>();
-        for (var event : history.events()) {
-            if (event.operation() instanceof Edit edit && !edit.isEmpty()) {
-                var there = (BitSet) event.seen().clone();
-                history.stream()
-                        .filter(StringValueTest::replaces)
-                        .filter(event::saw)
-                        .forEach(replacing -> there.andNot(replacing.seen()));
-                var longest =
-                        there.stream().map(number -> ranks.getOrDefault(number, 0)).max().orElse(0);
-                ranks.put(event.number(), longest + 1);
+    /// An assignment with its value, then the edits that are a part of it, each with the value
+    /// after it: those that directly follow it in its transaction, while the value is short and not
+    /// empty.
+    private static List<Map.Entry<Event<Operation>, Bytes>> amendments(
+            History<Operation> history, Event<Operation> assignment) {
+        var value = ((Operation.Assign) assignment.operation()).bytes();
+        var parts = new ArrayList<>(List.of(Map.entry(assignment, value)));
+        if (value.length() == 0 || !Capability.TIMED_EDITS.isIn(assignment.level())) {
+            return parts;
+        }
+        for (var next : history.after(assignment).filter(it -> it.follows(assignment)).toList()) {
+            if (!(next.operation() instanceof Edit edit)) {
+                break;
+            } else if (!edit.isEmpty()) {
+                value = edited(value, edit);
+                if (value.length() > StringValue.LONGEST_AMENDED) {
+                    break;
+                }
+                parts.add(Map.entry(next, value));
             }
         }
-        var replaced = new BitSet();
+        return parts;
+    }
+
+    /// The other edits that change something and that no assignment or reset has seen, in the order
+    /// of their ranks and dots.
+    private static List<Event<Operation>> edits(History<Operation> history) {
+        var amending = new BitSet();
         history.stream()
-                .filter(StringValueTest::replaces)
-                .forEach(replacing -> replaced.or(replacing.seen()));
-        return history.stream()
-                .filter(event -> ranks.containsKey(event.number()) && !replaced.get(event.number()))
-                .sorted(
-                        Comparator.<Event<Operation>, Integer>comparing(
-                                        event -> ranks.get(event.number()))
-                                .thenComparing(Event::dot))
-                .toList();
+                .filter(event -> event.operation() instanceof Operation.Assign)
+                .flatMap(event -> amendments(history, event).stream())
+                .forEach(part -> amending.set(part.getKey().number()));
+        var ranks = new HashMap<Integer, Long>();
+        var order =
+                Comparator.<Event<Operation>, Long>comparing(event -> ranks.get(event.number()))
+                        .thenComparing(Event::dot);
+        var edits = new ArrayList<Event<Operation>>();
+        for (var event : history.events()) {
+            if (event.operation() instanceof Edit edit
+                    && !edit.isEmpty()
+                    && !amending.get(event.number())) {
+                var there =
+                        unreplaced(
+                                edits.stream().filter(event::saw),
+                                history.stream().filter(event::saw));
+                var last = there.stream().max(order);
+                var rank = rank(event, last, last.map(it -> ranks.get(it.number())).orElse(0L));
+                ranks.put(event.number(), rank);
+                if (Capability.TIMED_EDITS.isIn(event.level())) {
+                    there.stream()
+                            .filter(event::follows)
+                            .forEach(it -> ranks.put(it.number(), rank));
+                }
+                edits.add(event);
+            }
+        }
+        return unreplaced(edits.stream(), history.stream()).stream().sorted(order).toList();
+    }
+
+    private static List<Event<Operation>> unreplaced(
+            Stream<Event<Operation>> edits, Stream<Event<Operation>> by) {
+        var replaced = new BitSet();
+        by.filter(StringValueTest::replaces).forEach(replacing -> replaced.or(replacing.seen()));
+        return edits.filter(edit -> !replaced.get(edit.number())).toList();
+    }
+
+    /// An edit comes after the last one that it has seen. From format level 8 on, an append stays
+    /// with that one if it is of its own replica, and every other edit goes by its time.
+    private static long rank(Event<Operation> edit, Optional<Event<Operation>> last, long before) {
+        if (!Capability.TIMED_EDITS.isIn(edit.level())) {
+            return before + 1;
+        }
+        var time = EditRanks.of(edit.time());
+        if (before < EditRanks.TIMED
+                || !last.orElseThrow().dot().replica().equals(edit.dot().replica())) {
+            return Math.max(before + 1, time);
+        }
+        return edit.operation() instanceof Edit.Append ? before : Math.max(before, time);
     }
 
     private static Bytes edited(Bytes before, Edit edit) {
@@ -216,6 +271,11 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
             case SATURATE -> sum.compareTo(least) < 0 ? least : most;
             case FAIL -> there;
         };
+    }
+
+    @Override
+    public boolean hasLevels() {
+        return true;
     }
 
     @Override
@@ -305,11 +365,20 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
 
     @Override
     Map<String, Twist<StringValue, Operation, Effect>> broken() {
-        return Map.of(
+        var broken = new HashMap<String, Twist<StringValue, Operation, Effect>>();
+        broken.put(
+                "an increment returns although its replica has replaced the value",
+                Twist.keepsEarlierRules(effect -> effect instanceof Effect.Assign));
+        broken.put(
+                "edits are ordered by their number, and interleaved",
+                Twist.keepsEarlierRules(effect -> effect instanceof Effect.Edited));
+        broken.put(
                 "an edit forgets which increments it has seen",
-                editing((edit, rank, _) -> new Effect.Edited(edit, rank, List.of())),
+                editing((edit, rank, _) -> new Effect.Edited(edit, rank, List.of())));
+        broken.put(
                 "edits are ordered by dots alone",
-                editing((edit, _, seen) -> new Effect.Edited(edit, 1, seen)),
+                editing((edit, _, seen) -> new Effect.Edited(edit, 1, seen)));
+        broken.put(
                 "an assignment lets edits stand that it has seen",
                 new Twist<>() {
                     @Override
@@ -319,7 +388,8 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                                 ? new StringValue(after.adjusted(), state.edits())
                                 : after;
                     }
-                },
+                });
+        broken.put(
                 "edits are folded into what may still lose",
                 new Twist<>() {
                     @Override
@@ -334,7 +404,8 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                                                         Quota.unlimited()));
                         return settled.stabilize(stable);
                     }
-                },
+                });
+        broken.put(
                 "a merge takes the shorter fold",
                 new Twist<>() {
                     @Override
@@ -351,18 +422,20 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                     private StringValue unfolded(StringValue state) {
                         return new StringValue(state.adjusted(), state.edits().unsettled());
                     }
-                },
+                });
+        broken.put(
                 "an assignment forgets which increments it has seen",
                 new Twist<>() {
                     @Override
                     public StringValue apply(StringValue state, Effect effect, Stamp stamp) {
                         return state.apply(
-                                effect instanceof Effect.Assign(var bytes, _)
+                                effect instanceof Effect.Assign(var bytes, _, _)
                                         ? new Effect.Assign(bytes, List.of())
                                         : effect,
                                 stamp);
                     }
-                },
+                });
+        broken.put(
                 "an interactive increment keeps the frame of its view",
                 new Twist<>() {
                     @Override
@@ -370,13 +443,14 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                             StringValue state, Effect effect, ReplicaId self) {
                         return Prepared.as(effect);
                     }
-                },
+                });
+        broken.put(
                 "an assignment silences assignments it has not seen",
-                Twist.silencesTheUnseen(effect -> effect instanceof Effect.Assign),
-                "losers and totals are forgotten before they are stable",
-                Twist.forgetsTooEarly(),
-                "a merge brings back what was replaced",
-                Twist.mergesWithoutClocks());
+                Twist.silencesTheUnseen(effect -> effect instanceof Effect.Assign));
+        broken.put(
+                "losers and totals are forgotten before they are stable", Twist.forgetsTooEarly());
+        broken.put("a merge brings back what was replaced", Twist.mergesWithoutClocks());
+        return broken;
     }
 
     private interface Rewriting {
@@ -388,8 +462,8 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
             @Override
             public StringValue apply(StringValue state, Effect effect, Stamp stamp) {
                 return state.apply(
-                        effect instanceof Effect.Edited(var edit, var rank, var seen)
-                                ? rewriting.rewrite(edit, rank, seen)
+                        effect instanceof Effect.Edited it && !it.isTimed()
+                                ? rewriting.rewrite(it.edit(), it.rank(), it.seen())
                                 : effect,
                         stamp);
             }

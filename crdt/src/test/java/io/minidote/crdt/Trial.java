@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -56,6 +57,12 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         }
 
         boolean exists(History<O> visible);
+
+        /// Whether its rules depend on the format level. A trial then has transactions of the
+        /// previous level, of the newest, or of both.
+        default boolean hasLevels() {
+            return false;
+        }
 
         /// Starts another trial: results of earlier ones no longer matter.
         default void begin() {}
@@ -212,7 +219,15 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         var time = replica.time.next(Instant.ofEpochMilli(random.nextInt(20)));
         Function<Integer, Stamp> stamps =
                 offset -> new Stamp(first.plus(offset), first, view.clock(), time);
-        var draft = new Draft<>(view.state(), replica.state, replica.id, stamps::apply);
+        var level = level();
+        var draft =
+                new Draft<>(
+                        view.state(),
+                        replica.state,
+                        replica.id,
+                        stamps::apply,
+                        VectorClock.EMPTY,
+                        level);
         var own = new ArrayList<History.Event<O>>();
         for (var operation : operations) {
             var outcome = draft.update(operation, own.size());
@@ -229,7 +244,8 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
                                 seen(stamp, own),
                                 first,
                                 stamp.dot(),
-                                time));
+                                time,
+                                level));
             }
             var inside = new ArrayList<>(history(view.clock()).events());
             inside.addAll(own);
@@ -252,6 +268,14 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         replica.state = apply(replica.state, transaction);
         same(replica.state, draft.state(), "the draft and the replica that applied it");
         check(replica);
+    }
+
+    private int level() {
+        if (!meaning.hasLevels()) {
+            return 0;
+        }
+        var isNewest = seed % 4 == 0 ? random.nextBoolean() : seed % 4 > 1;
+        return Capability.NEWEST_LEVEL - (isNewest ? 0 : 1);
     }
 
     private BitSet seen(Stamp stamp, List<History.Event<O>> own) {

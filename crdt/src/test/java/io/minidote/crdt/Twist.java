@@ -20,6 +20,10 @@ interface Twist<S extends Crdt<S, O, E>, O, E> {
         return state.confirm(effect, self);
     }
 
+    default E underRules(S state, E effect, Stamp stamp, int level) {
+        return state.underRules(effect, stamp, level);
+    }
+
     default S apply(S state, E effect, Stamp stamp) {
         return state.apply(effect, stamp);
     }
@@ -30,6 +34,16 @@ interface Twist<S extends Crdt<S, O, E>, O, E> {
 
     default S stabilize(S state, VectorClock stable) {
         return state.stabilize(stable);
+    }
+
+    /// Keeps the rules of the previous format level for those effects.
+    static <S extends Crdt<S, O, E>, O, E> Twist<S, O, E> keepsEarlierRules(Predicate<E> effects) {
+        return new Twist<>() {
+            @Override
+            public E underRules(S state, E effect, Stamp stamp, int level) {
+                return effects.test(effect) ? effect : state.underRules(effect, stamp, level);
+            }
+        };
     }
 
     /// Drops metadata before it is stable.
@@ -92,6 +106,11 @@ interface Twist<S extends Crdt<S, O, E>, O, E> {
         @Override
         public Prepared<E> prepare(O operation, ReplicaId self) {
             return twist.prepare(state, operation, self);
+        }
+
+        @Override
+        public E underRules(E effect, Stamp stamp, int level) {
+            return twist.underRules(state, effect, stamp, level);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt.dots;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -19,15 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// issuer had not seen them.
 ///
 /// The visible value is the newest assignment that no assignment or reset has seen, plus the
-/// increments that neither its issuer nor any reset has seen. Without an assignment, increments
-/// count from 0. So an increment concurrent with an assignment survives it.
+/// increments that are not undone. Without an assignment, increments count from 0. A reset and a
+/// [replacement][#replace] undo the increments that they have seen. So an increment concurrent with
+/// an assignment survives it.
 ///
-/// An increment that an assignment has seen is still needed: it adds to a concurrent assignment,
-/// which may win. Therefore only resets permanently undo increments and allow totals to be dropped,
-/// and a value that is incremented and assigned in turn keeps one total per origin. A total can't
-/// be dropped merely because every remaining assignment has seen all of it: its origin may add to
-/// it at any time, in the frame that it knows, and the totals in later effects would no longer be
-/// comparable.
+/// An assignment below format level 8 undoes no increments. It keeps those that it has seen as its
+/// _bases_: they don't add to its value, but to that of a concurrent assignment which wins.
 ///
 /// @param assigned the assignments that no later update has seen, nearly always one or none
 /// @param totals the sums of the increments, per origin
@@ -94,6 +92,32 @@ public record Adjusted<V extends Weighed>(
         var covered = TotalsFold.covered(seen, totals, stamp.seen());
         var added = new Assigned<>(stamp.time(), value, totals.relevant(covered));
         return new Adjusted<>(assigned.withoutSeen(stamp).with(stamp.dot(), added), totals);
+    }
+
+    /// An assignment that also undoes the increments it has seen.
+    ///
+    /// @param seen those increments, except in its own transaction
+    public Adjusted<V> replace(V value, List<OriginTotals.Seen> seen, Stamp stamp) {
+        return of(withOnly(value, stamp), totals.without(seen, stamp));
+    }
+
+    /// The same for an assignment that also names increments of its own transaction. A later
+    /// operation may have dropped these from the transaction. Then that one undoes the rest.
+    ///
+    /// @param seen the increments its issuer had seen, and all of its own replica
+    public Adjusted<V> replaceOn(V value, List<OriginTotals.Base> seen, Stamp stamp) {
+        var self = stamp.dot().replica();
+        var undone =
+                FewElements.without(
+                        TotalsFold.covered(seen, totals, stamp.seen()),
+                        base -> base.origin().equals(self) && base.upTo() > totals.last(self));
+        return of(withOnly(value, stamp), totals.without(undone, stamp.dot()));
+    }
+
+    /// The assignments after one without bases.
+    private DotFun<Assigned<V>> withOnly(V value, Stamp stamp) {
+        return assigned.withoutSeen(stamp)
+                .with(stamp.dot(), new Assigned<>(stamp.time(), value, List.of()));
     }
 
     private static List<OriginTotals.Base> bases(List<OriginTotals.Seen> seen, VectorClock clock) {

@@ -78,8 +78,18 @@ public final class Rivals {
             noteReplaced(value.assigned(), original, Adjusted.Assigned::value);
             return Verdict.REISSUE;
         }
-        var bases = shown == null ? List.<OriginTotals.Base>of() : shown.value().bases();
-        return sawShown || sawAny(value.totals(), bases, original) ? Verdict.REFUSE : Verdict.SKIP;
+        return sawShown || sawShownIncrements(value, shown, original)
+                ? Verdict.REFUSE
+                : Verdict.SKIP;
+    }
+
+    /// Whether the original had seen an increment that clients see. An assignment that loses would
+    /// still have undone it, and no effect does that alone.
+    public static <V extends Weighed> boolean sawShownIncrements(
+            Adjusted<V> value,
+            DotFun.@Nullable Entry<Adjusted.Assigned<V>> shown,
+            Original original) {
+        return sawAny(value.totals(), shown == null ? List.of() : shown.value().bases(), original);
     }
 
     /// Whether the original had seen all increments that are not undone, and no further ones that

@@ -127,9 +127,10 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
             return add(operation, offset);
         }
         var first = view.prepare(operation, self, level);
-        if (!(first instanceof Prepared.Effect<E>(var asSeen))) {
+        if (!(first instanceof Prepared.Effect<E>(var prepared))) {
             return first;
         }
+        var asSeen = view.underRules(prepared, stamps.apply(offset), level);
         var second = state.confirm(asSeen, view, self);
         if (second instanceof Prepared.Effect<E>(var asNow)) {
             var placed = new Placed<>(offset, asNow, asSeen);

@@ -4,15 +4,14 @@ import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Waits;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// [Claims] by their registers, and by their dots.
@@ -79,9 +78,16 @@ record ClaimIndex(DotMap<ClaimIndex.Claim> live, Waits<ClaimIndex.Claim> waits) 
         return with(changed);
     }
 
-    /// Silences the dots that `saw` names.
-    ClaimIndex without(Predicate<Dot> saw) {
-        return of(live.without(saw));
+    /// The claims of which an effect may have seen a dot.
+    Set<Claim> seenBy(Stamp stamp) {
+        return waits.due(stamp.seen().with(stamp.dot()), Quota.unlimited());
+    }
+
+    /// Silences the dots that an effect has seen.
+    ClaimIndex without(Stamp stamp) {
+        var changed = new TreeMap<Claim, DotSet>();
+        seenBy(stamp).forEach(claim -> changed.put(claim, live.get(claim).without(stamp::saw)));
+        return with(changed);
     }
 
     ClaimIndex merge(VectorClock mine, ClaimIndex other, VectorClock theirs) {

@@ -3,7 +3,6 @@ package io.minidote.crdt.registers;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
@@ -11,7 +10,6 @@ import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.Arrays;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,25 +20,27 @@ import org.jspecify.annotations.Nullable;
 /// would replace are stable, too.
 public final class Claims implements Weighed {
 
-    public static final Claims NONE = new Claims(ClaimIndex.NONE, AddLog.EMPTY);
+    public static final Claims NONE = new Claims(ClaimIndex.NONE, AddLog.EMPTY, false);
 
     /// A heavier log is moved to the index, whose size is bounded.
     private static final long HEAVIEST_LOG = 2 << 20;
 
     private final ClaimIndex base;
     private final AddLog log;
+    private final boolean areAll;
 
     /// The base with the log, once it was needed. Threads that race compute the same.
     private @Nullable ClaimIndex index;
 
-    private Claims(ClaimIndex base, AddLog log) {
+    private Claims(ClaimIndex base, AddLog log, boolean areAll) {
+        this.areAll = areAll;
         this.base = base;
         this.log = log;
         index = log == AddLog.EMPTY ? base : null;
     }
 
     private static Claims of(ClaimIndex base, AddLog log) {
-        return base == ClaimIndex.NONE && log == AddLog.EMPTY ? NONE : new Claims(base, log);
+        return base == ClaimIndex.NONE && log == AddLog.EMPTY ? NONE : new Claims(base, log, false);
     }
 
     private static Claims of(ClaimIndex base) {
@@ -54,8 +54,8 @@ public final class Claims implements Weighed {
         var known = index;
         var more =
                 known == null
-                        ? new Claims(base, log.with(claims, stamp))
-                        : new Claims(known, AddLog.EMPTY.with(claims, stamp));
+                        ? new Claims(base, log.with(claims, stamp), areAll)
+                        : new Claims(known, AddLog.EMPTY.with(claims, stamp), areAll);
         return more.log.weight() > HEAVIEST_LOG ? more.packed() : more;
     }
 
@@ -72,16 +72,32 @@ public final class Claims implements Weighed {
 
     /// The same claims without a log.
     public Claims packed() {
-        return log == AddLog.EMPTY ? this : of(index());
+        return log == AddLog.EMPTY ? this : new Claims(index(), AddLog.EMPTY, areAll);
     }
 
-    /// Silences the dots that `saw` names. With each dot, it must name all that its add has seen.
-    public Claims without(Predicate<Dot> saw) {
-        return of(base.without(saw), log.without(saw));
+    /// Whether it is certain that no claim is closed: nothing has become stable or was merged since
+    /// the last reset. Equal claims may differ in this.
+    public boolean areAll() {
+        return areAll;
+    }
+
+    /// Silences the dots that a reset has seen. It has also seen all closed claims.
+    public Claims without(Stamp reset) {
+        var rest = index().without(reset);
+        return rest == ClaimIndex.NONE ? NONE : new Claims(rest, AddLog.EMPTY, true);
+    }
+
+    /// The claims of which a reset may have seen a dot.
+    public int[] seenBy(Stamp reset) {
+        return index().seenBy(reset).stream().mapToInt(ClaimIndex.Claim::number).toArray();
+    }
+
+    public boolean has(int claim) {
+        return index().live().contains(new ClaimIndex.Claim(claim));
     }
 
     public Claims merge(VectorClock mine, Claims other, VectorClock theirs) {
-        return equals(other) ? this : of(index().merge(mine, other.index(), theirs));
+        return equals(other) ? of(base, log) : of(index().merge(mine, other.index(), theirs));
     }
 
     /// Drops the stable dots.
@@ -115,7 +131,7 @@ public final class Claims implements Weighed {
 
     @Override
     public long weight() {
-        return this == NONE ? 0 : Weighed.object(12) + base.weight() + log.weight();
+        return this == NONE ? 0 : Weighed.object(13) + base.weight() + log.weight();
     }
 
     public void write(CausalWriter out) {

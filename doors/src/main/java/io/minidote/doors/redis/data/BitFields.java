@@ -38,8 +38,7 @@ public final class BitFields {
                                     + " sign, at an offset in bits, or at #n behind n others of"
                                     + " their size.",
                             "all increments count; overflows and assignments of the same bits are"
-                                    + " resolved in one order everywhere, in which the last"
-                                    + " assignment wins",
+                                    + " resolved in the order of time, a whole command at once",
                             BitFields::change),
                     BITMAP.read(
                             "bitfield_ro key [GET bits place …]",

@@ -36,8 +36,8 @@ public final class Bits {
                             Manner.ADDS,
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Sets a bit and returns the old one.",
-                            "of concurrent writes of one bit the last wins, in an order"
-                                    + " that is the same everywhere; other bits stay as they are",
+                            "of concurrent writes of one bit the newest wins;"
+                                    + " other bits stay as they are",
                             Bits::set),
                     BITMAP.read(
                             "getbit key offset",

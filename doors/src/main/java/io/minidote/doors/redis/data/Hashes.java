@@ -12,6 +12,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.dots.Sums;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -325,12 +326,11 @@ public final class Hashes {
                 request,
                 (key, hash) -> {
                     var string = hash.get(field);
-                    var before = string.integer();
+                    var before = string.counter();
                     if (before.isEmpty()) {
                         return Answer.error("hash value is not an integer");
                     }
-                    var after = before.getAsLong() + n.getAsLong();
-                    if (((before.getAsLong() ^ after) & (n.getAsLong() ^ after)) < 0) {
+                    if (!(Sums.plus(before.get(), n.getAsLong()) instanceof Long after)) {
                         return Answer.error("increment or decrement would overflow");
                     }
                     var update =

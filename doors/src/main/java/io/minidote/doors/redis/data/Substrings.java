@@ -27,7 +27,8 @@ import java.util.List;
 public final class Substrings {
 
     private static final String EDITS =
-            "all edits are applied, in one order everywhere, also to a concurrent " + "assignment";
+            "all edits are applied, also to a concurrent assignment; the appends of each replica"
+                    + " stay together, and of overlapping ranges the newest wins";
 
     public static final List<Command> COMMANDS =
             List.of(

@@ -40,7 +40,8 @@ public final class Changes {
     private final Set<Spot> spots = new HashSet<>();
     private boolean isWhole;
     private long weight;
-    private long lowestRank = Long.MAX_VALUE;
+    private int edits;
+    private boolean dependOnIncrements;
     private StreamId trimmed = StreamId.ZERO;
 
     /// Whether any spot may have changed.
@@ -53,9 +54,14 @@ public final class Changes {
         return weight;
     }
 
-    /// The lowest rank of the edits of a string; 0 if one depends on increments.
-    long lowestRank() {
-        return lowestRank;
+    /// The number of edits of a string.
+    int edits() {
+        return edits;
+    }
+
+    /// Whether one of them has seen increments.
+    boolean dependOnIncrements() {
+        return dependOnIncrements;
     }
 
     /// The id up to which entries of a stream may have been trimmed.
@@ -67,8 +73,9 @@ public final class Changes {
         return spots.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    void edit(long rank, Span span) {
-        lowestRank = Math.min(lowestRank, rank);
+    void edit(Span span, boolean hasSeenIncrements) {
+        edits++;
+        dependOnIncrements |= hasSeenIncrements;
         add(span, 0);
     }
 

@@ -36,6 +36,7 @@ public final class StreamKeys extends RedisType<EntryStream, StreamOperation, St
             case StreamEffect.DeleteConsumer _ -> "xgroup-delconsumer";
             case StreamEffect.RestoreConsumer _,
                     StreamEffect.Deliver _,
+                    StreamEffect.AddPending _,
                     StreamEffect.Acknowledge _,
                     StreamEffect.Claim _ ->
                     KeyEvent.NONE;
@@ -93,6 +94,10 @@ public final class StreamKeys extends RedisType<EntryStream, StreamOperation, St
             case StreamEffect.Claim(var group, var consumer, _, var entries) -> {
                 changes.consumer(group, consumer);
                 entries.forEach(each -> changes.pending(group, each.id()));
+            }
+            case StreamEffect.AddPending(var group, var consumer, _, var entry) -> {
+                changes.consumer(group, consumer);
+                changes.pending(group, entry.id());
             }
             case StreamEffect.Acknowledge(var group, var ids) ->
                     ids.forEach(id -> changes.pending(group, id));

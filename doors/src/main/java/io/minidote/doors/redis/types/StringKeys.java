@@ -26,9 +26,9 @@ public final class StringKeys
             case StringValue.Effect.Assign _ -> "set";
             case StringValue.Effect.Increment _ -> "incrby";
             case StringValue.Effect.IncrementDecimal _ -> "incrbyfloat";
-            case StringValue.Effect.Edited(Edit.Append _, _, _) -> "append";
-            case StringValue.Effect.Edited(Edit.SetRange _, _, _) -> "setrange";
-            case StringValue.Effect.Edited(Edit.SetBit _, _, _) -> "setbit";
+            case StringValue.Effect.Edited(Edit.Append _, _, _, _) -> "append";
+            case StringValue.Effect.Edited(Edit.SetRange _, _, _, _) -> "setrange";
+            case StringValue.Effect.Edited(Edit.SetBit _, _, _, _) -> "setbit";
             case StringValue.Effect.Edited _, StringValue.Effect.Reset _ -> unnamed(type(), effect);
         };
     }
@@ -46,14 +46,13 @@ public final class StringKeys
 
     @Override
     void note(StringValue.Effect effect, Dot dot, Changes changes) {
-        if (effect instanceof StringValue.Effect.Edited(var edit, var rank, var seen)) {
+        if (effect instanceof StringValue.Effect.Edited(var edit, _, var seen, _)) {
             // A field of 64 bits may lie in nine bytes.
             var from =
                     edit instanceof Edit.SetRange range
                             ? range.offset()
                             : edit.reaches() - Long.BYTES - 1;
-            changes.edit(
-                    seen.isEmpty() ? rank : 0, new Changes.Span(Math.max(0, from), edit.reaches()));
+            changes.edit(new Changes.Span(Math.max(0, from), edit.reaches()), !seen.isEmpty());
         } else {
             changes.addWhole();
         }
@@ -66,8 +65,8 @@ public final class StringKeys
         if (length <= BLOCK || string.length() < length) {
             return false;
         }
-        if (changes.lowestRank() < old.nextRank()) {
-            // A concurrent edit comes before known ones, and may have moved their bytes.
+        if (changes.dependOnIncrements() || !string.continues(old, changes.edits())) {
+            // A concurrent edit may come before known ones, and move their bytes.
             return overwrite(out, old.bytes(), string.bytes());
         }
         for (var span : changes.all(Changes.Span.class)) {

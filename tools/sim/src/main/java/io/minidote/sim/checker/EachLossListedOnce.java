@@ -61,7 +61,7 @@ final class EachLossListedOnce extends Checker {
                     for (var effect : tagged.payload().effects()) {
                         if (effect.key().equals(Contested.STRING)
                                 && effect.effect()
-                                        instanceof StringValue.Effect.Assign(var value, _)) {
+                                        instanceof StringValue.Effect.Assign(var value, _, _)) {
                             var dot = tagged.first().plus(effect.offset());
                             writes.add(new Written(dot, value, tagged.seen(), time));
                         }

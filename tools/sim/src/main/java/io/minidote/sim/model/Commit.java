@@ -34,6 +34,9 @@ final class Commit {
     /// Who has made it, for messages.
     String author = "its replica";
 
+    /// The format level whose conflict rules it follows.
+    int level;
+
     /// Whether its request has an id.
     boolean hasId;
 

@@ -97,7 +97,8 @@ final class Effects {
             case BoundedCounter.Effect.Grant(var n, _) -> new BoundedCounter.Operation.Increment(n);
             case BoundedCounter.Effect.Spend spend ->
                     new BoundedCounter.Operation.Decrement(spend.n().longValue());
-            case StringValue.Effect.Assign(var bytes, _) -> new StringValue.Operation.Assign(bytes);
+            case StringValue.Effect.Assign(var bytes, _, _) ->
+                    new StringValue.Operation.Assign(bytes);
             case StringValue.Effect.Increment(var n, _) -> new StringValue.Operation.Increment(n);
             case StringValue.Effect.IncrementDecimal(var n, _) ->
                     new StringValue.Operation.IncrementDecimal(n);

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// @param isInteractive whether it reads a view, which may be older than the data of its replica
 /// @param isStrong whether the group of strong keys has run it
 /// @param seen the clock of a strong run, which several leaders may make at one dot; else empty
+/// @param level the format level at which it has run
 public record Execution(
         Dot first,
         long now,
         boolean isInteractive,
         boolean isStrong,
         VectorClock seen,
+        int level,
         List<Step> steps) {
 
     /// An operation, and what its client could see.

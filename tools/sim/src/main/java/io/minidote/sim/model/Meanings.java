@@ -73,11 +73,12 @@ final class Meanings {
     ///
     /// @param effect gives only what the replica is free to choose; null if there is none
     /// @param seen the history that its client saw
-    static Object decided(Object operation, @Nullable Object effect, Supplier<History> seen) {
+    static Object decided(
+            Object operation, @Nullable Object effect, Commit commit, Supplier<History> seen) {
         return switch (operation) {
             case ScoredSet.Operation.Add(var scores) ->
                     new ScoredSet.Operation.Add(new TreeMap<>(scores)); // a bulk is slow to search
-            case Edit edit -> Strings.ranked(edit, seen.get());
+            case Edit edit -> Strings.ranked(edit, commit, seen.get());
             case ScoredSet.Operation.AddIf add -> Scores.whereItHolds(add, seen.get());
             case StreamOperation.Append(_, var words) when effect instanceof StreamEffect.Add add ->
                     Streams.appended(add.id(), words, seen.get());

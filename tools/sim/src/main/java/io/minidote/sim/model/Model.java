@@ -107,6 +107,7 @@ public final class Model {
         var effects = transaction.effects();
         if (transaction instanceof Transaction.Reissued reissued) {
             commit.author = "the reissue of " + new Dot(reissued.of(), reissued.upTo());
+            commit.level = effects.stream().mapToInt(Effect::level).max().orElse(0);
             effects.forEach(effect -> addLogged(commit, effect, false));
             new Reissues(commits).judge(commit, reissued);
         } else if (transaction instanceof Transaction.Changes) {
@@ -159,6 +160,7 @@ public final class Model {
     private void addRequest(Commit commit, Attempt attempt, List<Effect<?, ?, ?>> effects) {
         attempt.commit = commit;
         commit.author = attempt.client;
+        commit.level = attempt.execution.level();
         var logged = byKey(effects, effect -> Location.of(effect.key()));
         byKey(
                         attempt.execution.steps().stream()
@@ -194,7 +196,7 @@ public final class Model {
                     }
                     var decided =
                             operation instanceof Edit edit
-                                    ? Strings.ranked(edit, reader.history(place, type))
+                                    ? Strings.ranked(edit, commit, reader.history(place, type))
                                     : operation;
                     place.add(type, commit.update(decided, null));
                 });

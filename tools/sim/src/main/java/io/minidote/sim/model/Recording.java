@@ -91,6 +91,7 @@ public final class Recording implements Writing {
                                 isInteractive && !isStrong,
                                 isStrong,
                                 isStrong ? writing.conditions().seen() : VectorClock.EMPTY,
+                                writing.level(),
                                 recording.steps));
             }
             return outcome;

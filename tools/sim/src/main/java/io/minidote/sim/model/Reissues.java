@@ -67,6 +67,7 @@ record Reissues(Commits commits) {
                 .forEach(seen::clear);
         var late = commits.imagined(reissue.first, original.time, seen);
         late.author = "the original";
+        late.level = original.level;
         for (var i = without.nextClearBit(0);
                 i < original.changes.size();
                 i = without.nextClearBit(i + 1)) {

@@ -161,7 +161,8 @@ final class Request {
         } else if (Meanings.isObserved(type)) {
             addObserved(place, type, operation, step);
         } else {
-            var decided = Meanings.decided(operation, effect, () -> reader.history(place, type));
+            var decided =
+                    Meanings.decided(operation, effect, commit, () -> reader.history(place, type));
             place.add(type, commit.update(decided, null));
             if (type == Deletions.TYPE) {
                 dropLives(place);

@@ -74,8 +74,12 @@ final class Scores {
         var own = all.unseenBy(all.of(Operation.Remove.class));
         var adds = own.of(it -> it instanceof Operation.Add || it instanceof Operation.AddIf);
         var plain = all.of(Operation.Add.class);
+        var undoing =
+                all.of(it -> it instanceof Operation.Add || it instanceof Operation.AddIf)
+                        .where(Update::undoesIncrements);
         var increases =
                 own.of(Operation.Increase.class)
+                        .where(it -> undoing.stream().noneMatch(add -> follows(add, it)))
                         .where(it -> !plain.where(it::sharesCommit).saw(it));
         var concurrent = adds.latest().stream().sorted(Update.BY_TIME).toList();
         var ordered = new ArrayList<>(concurrent.reversed());
@@ -86,7 +90,7 @@ final class Scores {
         var shown = Optional.<Double>empty();
         for (var add : ordered) {
             var condition = condition(add);
-            var unseen = increases.where(it -> condition == null ? !add.saw(it) : !add.follows(it));
+            var unseen = increases.where(it -> !follows(add, it));
             var score =
                     plus(
                             Objects.requireNonNull(given(add.operation()).get(member)).number(),
@@ -99,6 +103,11 @@ final class Scores {
             }
         }
         return shown.isPresent() || increases.isEmpty() ? shown : Optional.of(plus(0, increases));
+    }
+
+    /// A conditional add also follows the earlier increases of its replica that it has not seen.
+    private static boolean follows(Update add, Update increase) {
+        return condition(add) == null ? add.saw(increase) : add.follows(increase);
     }
 
     private static double plus(double base, History increases) {

@@ -1,30 +1,95 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.crdt.BitField;
 import io.minidote.crdt.Edit;
 import io.minidote.crdt.StringValue.Operation;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /// The meaning of a string: the newest assignment, then the edits, then the increments.
 final class Strings {
 
-    /// @param rank one more than that of the last edit in the string that its client saw
+    /// @param rank the least one that it can have in the order of edits
     private record Ranked(Edit edit, long rank) {}
 
-    private static final Comparator<Update> IN_ORDER =
-            Comparator.<Update>comparingLong(it -> ((Ranked) it.operation()).rank)
-                    .thenComparing(Update.BY_DOT);
+    /// An edit that is a part of the assignment before it in its transaction.
+    private record Amending(Edit edit) {}
+
+    /// The rank of the time 0, and the ranks of a millisecond.
+    private static final long TIMED = 1L << 40;
+
+    private static final int TURNS = 16;
+
+    private static final int LONGEST_AMENDED = 4_096;
 
     private Strings() {}
 
-    static Object ranked(Edit edit, History seen) {
-        var last = edits(seen).operations(Ranked.class).mapToLong(Ranked::rank).max().orElse(0);
-        return edit.isEmpty() ? edit : new Ranked(edit, last + 1);
+    /// An edit comes after the last one that its client saw. From format level 8 on, an append
+    /// stays with that one if it is of its own replica, and every other edit goes by its time.
+    static Object ranked(Edit edit, Commit commit, History seen) {
+        if (edit.isEmpty()) {
+            return edit;
+        }
+        var edits = inOrder(seen);
+        var before = edits.isEmpty() ? 0 : ((Ranked) edits.getLast().operation()).rank;
+        if (!Capability.TIMED_EDITS.isIn(commit.level)) {
+            return new Ranked(edit, before + 1);
+        }
+        if (amends(edit, seen.where(it -> it.commit().number == commit.number))) {
+            return new Amending(edit);
+        }
+        var time = TIMED + TURNS * commit.time.millis();
+        if (before < TIMED || !edits.getLast().replica().equals(commit.first.replica())) {
+            return new Ranked(edit, Math.max(before + 1, time));
+        }
+        return new Ranked(edit, edit instanceof Edit.Append ? before : Math.max(before, time));
+    }
+
+    /// @param own the earlier updates of its transaction
+    private static boolean amends(Edit edit, History own) {
+        var others = own.of(it -> !(it instanceof Amending || it instanceof Edit));
+        if (others.isEmpty()
+                || !(others.updates().getLast().operation() instanceof Operation.Assign)) {
+            return false;
+        }
+        var length = assigned(others.updates().getLast(), own).length();
+        return length > 0 && Math.max(length + edit.appends(), edit.reaches()) <= LONGEST_AMENDED;
+    }
+
+    /// The value of the last assignment of a transaction.
+    private static Bytes assigned(Update assignment, History all) {
+        var value = ((Operation.Assign) assignment.operation()).bytes();
+        var parts = all.where(it -> it.sharesCommit(assignment) && it.saw(assignment));
+        for (var part : parts.operations(Amending.class).toList()) {
+            value = edited(value, part.edit);
+        }
+        return value;
+    }
+
+    /// The edits that no assignment or reset has seen. From format level 8 on, those of a
+    /// transaction have the rank of its last one, and so are never apart.
+    private static List<Update> inOrder(History all) {
+        var edits = all.of(Ranked.class).unseenBy(replacing(all));
+        var ranks = new HashMap<Integer, Long>(); // never iterated
+        edits.updates()
+                .forEach(it -> ranks.put(it.commit().number, ((Ranked) it.operation()).rank));
+        return edits.stream()
+                .sorted(
+                        Comparator.<Update>comparingLong(it ->
+                                        Capability.TIMED_EDITS.isIn(it.commit().level)
+                                                ? Objects.requireNonNull(
+                                                        ranks.get(it.commit().number))
+                                                : ((Ranked) it.operation()).rank)
+                                .thenComparing(Update.BY_DOT))
+                .toList();
     }
 
     /// The assignment that the string shows.
@@ -33,15 +98,11 @@ final class Strings {
     }
 
     static boolean isEdited(History all) {
-        return !all.of(Ranked.class).isEmpty();
+        return !all.of(it -> it instanceof Ranked || it instanceof Amending).isEmpty();
     }
 
     private static History replacing(History all) {
         return all.of(it -> it instanceof Operation.Assign || it instanceof Operation.Reset);
-    }
-
-    private static History edits(History all) {
-        return all.of(Ranked.class).unseenBy(replacing(all));
     }
 
     static Expected of(History all) {
@@ -53,9 +114,10 @@ final class Strings {
                                         || it instanceof Operation.IncrementDecimal)
                         .unseenBy(all.of(Operation.Reset.class))
                         .unseenBy(new History(assignment.stream().toList()))
+                        .unseenBy(assignments.where(Update::undoesIncrements))
                         .where(it -> !assignments.where(it::sharesCommit).saw(it));
-        var shown = assignment.map(it -> ((Operation.Assign) it.operation()).bytes());
-        for (var edit : edits(all).stream().sorted(IN_ORDER).toList()) {
+        var shown = assignment.map(it -> assigned(it, all));
+        for (var edit : inOrder(all)) {
             var before = plus(shown, increments.where(edit::follows)).orElse(Bytes.EMPTY);
             increments = increments.where(it -> !edit.follows(it));
             shown = Optional.of(edited(before, ((Ranked) edit.operation()).edit));

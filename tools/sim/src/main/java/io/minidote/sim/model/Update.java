@@ -1,5 +1,6 @@
 package io.minidote.sim.model;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -26,6 +27,11 @@ record Update(Commit commit, int index, Object operation, @Nullable Object after
 
     ReplicaId replica() {
         return commit.first.replica();
+    }
+
+    /// Whether, as an assignment, it undoes the increments that it has seen.
+    boolean undoesIncrements() {
+        return Capability.UNDOING_ASSIGNMENTS.isIn(commit.level);
     }
 
     boolean saw(Update other) {

@@ -82,8 +82,7 @@ public final class StreamClaims {
 
         private void add(StreamId id, long deliveries) {
             claimed.add(new Claimed(id, deliveries));
-            answers.add(
-                    justIds ? Streams.id(id) : Streams.entry(stream.range(id, id, 1).getFirst()));
+            stream.all(id).forEach(it -> answers.add(justIds ? Streams.id(id) : Streams.entry(it)));
         }
 
         /// Carries out the changes. Returns OK or the reason for a refusal.

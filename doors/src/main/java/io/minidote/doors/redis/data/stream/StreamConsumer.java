@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamEffect;
+import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.StreamOperation.Claimed;
@@ -26,15 +27,36 @@ record StreamConsumer(Request request, Bytes key, Bytes group, Bytes name) {
     private static final long REPORT_MILLIS = 1_000;
 
     /// Hands the next entries of the group to the consumer.
-    Answer deliver(Writing writing, int most, boolean keeps) {
-        return take(writing, new StreamOperation.Deliver(group, name, most, keeps));
+    ///
+    /// @param due those entries
+    Answer deliver(Writing writing, List<StreamEntry> due, boolean keeps) {
+        var more =
+                keeps
+                        ? equalIds(writing).afterDelivery(writing, this, due)
+                        : List.<StreamOperation>of();
+        return take(writing, new StreamOperation.Deliver(group, name, due.size(), keeps), more);
     }
 
     /// Makes entries pending for the consumer. Without entries it is a [#poll].
     Answer claim(Writing writing, long millis, List<Claimed> entries) {
-        return entries.isEmpty()
-                ? poll(writing)
-                : take(writing, new StreamOperation.Claim(group, name, millis, entries));
+        if (entries.isEmpty()) {
+            return poll(writing);
+        }
+        var more = equalIds(writing).afterClaim(writing, this, millis, entries);
+        return take(writing, new StreamOperation.Claim(group, name, millis, entries), more);
+    }
+
+    private EqualIds equalIds(Writing writing) {
+        var stream = writing.read(stream());
+        return new EqualIds(stream, stream.group(group).orElseThrow());
+    }
+
+    private Answer take(Writing writing, StreamOperation operation, List<StreamOperation> more) {
+        var done = take(writing, operation);
+        for (var i = 0; i < more.size() && !(done instanceof Answer.Failure); i++) {
+            done = update(writing, more.get(i));
+        }
+        return done;
     }
 
     /// The creation is an effect of its own, which gives a key event at every replica.

@@ -21,7 +21,6 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -262,13 +261,13 @@ public final class StreamGroups {
         return Streams.KIND.change(
                 writing,
                 request,
-                (key, stream) -> {
+                (_, stream) -> {
                     var group = stream.group(request.word(2));
                     if (group.isEmpty()) {
                         return Answer.ZERO;
                     }
                     var options = new OptionReader(request, 3);
-                    var ids = new LinkedHashSet<StreamId>();
+                    var ids = new ArrayList<StreamId>();
                     while (options.hasNext()) {
                         var id = options.nextId(0);
                         if (group.get().find(id).isPresent()) {
@@ -278,8 +277,11 @@ public final class StreamGroups {
                     if (options.failure().isPresent() || ids.isEmpty()) {
                         return options.failure().orElse(Answer.ZERO);
                     }
-                    var all = new StreamOperation.Acknowledge(request.word(2), List.copyOf(ids));
-                    return RedisType.update(writing, key, all, Answer.number(ids.size()));
+                    var all =
+                            new EqualIds(stream, group.get())
+                                    .acknowledge(writing, request.word(2), ids);
+                    return Streams.update(
+                            writing, request, all.operations(), Answer.number(all.count()));
                 });
     }
 
@@ -292,11 +294,16 @@ public final class StreamGroups {
         if (options.failure().isPresent()) {
             return options.failure().get();
         }
-        Function<StreamGroup, Answer> describe =
-                group ->
-                        wanted.map(some -> list(group, some, context.now()))
-                                .orElseGet(() -> sum(group));
-        return Streams.KIND.look(context, request, stream -> withGroup(request, stream, describe));
+        Function<EqualIds, Answer> describe =
+                all -> wanted.map(some -> list(all, some, context.now())).orElseGet(() -> sum(all));
+        return Streams.KIND.look(
+                context,
+                request,
+                stream ->
+                        withGroup(
+                                request,
+                                stream,
+                                group -> describe.apply(new EqualIds(stream, group))));
     }
 
     private record Wanted(
@@ -327,30 +334,33 @@ public final class StreamGroups {
                 options.left() > 0 ? Optional.of(options.next()) : Optional.empty());
     }
 
-    private static Answer sum(StreamGroup group) {
+    private static Answer sum(EqualIds ids) {
+        var group = ids.group();
         var all = group.pending();
         if (all.isEmpty()) {
             return new Answer.Many(List.of(Answer.ZERO, Answer.NIL, Answer.NIL, Answer.NO_ARRAY));
         }
         var consumers = new ArrayList<Answer>();
         var owners = group.owners();
+        var further = ids.furtherOwners();
+        further.forEach(name -> owners.merge(name, 1, Integer::sum));
         owners.keySet().removeIf(name -> !StreamReleases.isShown(group, name));
         owners.forEach((name, count) ->
                 consumers.add(
                         Answer.many(new Answer.Bulk(name), Answer.bulk(Integer.toString(count)))));
         return Answer.many(
-                Answer.number(all.size()),
+                Answer.number((long) all.size() + further.size()),
                 Streams.id(all.at(0).id()),
                 Streams.id(all.at(all.size() - 1).id()),
                 new Answer.Many(consumers));
     }
 
-    private static Answer list(StreamGroup group, Wanted wanted, long now) {
+    private static Answer list(EqualIds all, Wanted wanted, long now) {
         var answers = new ArrayList<Answer>();
         var candidates =
                 wanted.consumer()
-                        .map(name -> group.pending().of(name, wanted.from()))
-                        .orElseGet(() -> group.pendingFrom(wanted.from()));
+                        .map(name -> all.of(name, wanted.from()))
+                        .orElseGet(() -> all.from(wanted.from()));
         for (var pending : candidates) {
             if (answers.size() >= wanted.count() || pending.id().compareTo(wanted.to()) > 0) {
                 break;

@@ -18,6 +18,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.OptionReader;
 import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.protocol.Answer;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -157,7 +158,7 @@ public final class StreamInfos {
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
         about.put("consumers", Answer.number(StreamReleases.consumers(group)));
-        about.put("pending", Answer.number(group.pending().size()));
+        about.put("pending", Answer.number(new EqualIds(stream, group).countPending()));
         about.putAll(progress(stream, group));
         return Answer.pairs(about);
     }
@@ -230,20 +231,25 @@ public final class StreamInfos {
                 request,
                 stream -> {
                     var group = stream.group(request.word(3)).orElse(null);
-                    return group == null
-                            ? StreamGroups.noSuchGroup(request.word(2), request.word(3))
-                            : new Answer.Each<>(
-                                    StreamReleases.consumerNames(group),
-                                    name -> consumer(request, group, name, context.now()));
+                    if (group == null) {
+                        return StreamGroups.noSuchGroup(request.word(2), request.word(3));
+                    }
+                    var further = new EqualIds(stream, group).furtherOwners();
+                    return new Answer.Each<>(
+                            StreamReleases.consumerNames(group),
+                            name -> consumer(request, group, name, further, context.now()));
                 });
     }
 
-    private static Answer consumer(Request request, StreamGroup group, Bytes name, long now) {
+    /// @param further see [EqualIds#furtherOwners]
+    private static Answer consumer(
+            Request request, StreamGroup group, Bytes name, List<Bytes> further, long now) {
         var seen = named(request, request.word(3), name).seen(group);
         var active = group.active(name);
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
-        about.put("pending", Answer.number(group.countOwned(name)));
+        long pending = group.countOwned(name);
+        about.put("pending", Answer.number(pending + Collections.frequency(further, name)));
         about.put("idle", Answer.number(Math.max(0, now - seen)));
         about.put("inactive", Answer.number(active == 0 ? NEVER : Math.max(0, now - active)));
         return Answer.pairs(about);

@@ -24,6 +24,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -408,13 +409,13 @@ public final class StreamReads {
                         instanceof Answer.Failure failure) {
             return failure;
         }
-        var most = asked.most() - answers.size();
+        var most = Math.max(0, asked.most() - answers.size());
         var stream = writing.read(consumer.stream());
         var due = stream.due(stream.group(asked.group()).orElseThrow(), most);
         if (due.isEmpty() && answers.isEmpty()) {
             return polls ? Answer.after(consumer.poll(writing), Answer.NO_ARRAY) : Answer.NO_ARRAY;
         }
-        var done = consumer.deliver(writing, most, asked.keeps());
+        var done = consumer.deliver(writing, due, asked.keeps());
         if (claims) {
             due.forEach(entry -> answers.add(StreamReleases.entry(entry, 0, 0)));
         }
@@ -432,16 +433,21 @@ public final class StreamReads {
         var from = StreamId.parse(last, 0).orElseThrow().next();
         var answers = new ArrayList<Answer>();
         var again = new ArrayList<Claimed>();
-        for (var id :
-                from.map(first -> group.owned(asked.consumer(), first, asked.most()))
-                        .orElse(List.of())) {
-            var entry = stream.range(id, id, 1).stream().findFirst();
-            answers.add(
-                    entry.map(Streams::entry)
-                            .orElseGet(() -> Answer.many(Streams.id(id), Answer.NO_ARRAY)));
-            if (entry.isPresent()) {
-                var deliveries = group.find(id).orElseThrow().delivery().count();
-                again.add(new Claimed(id, StreamReleases.again(deliveries)));
+        var ids = new LinkedHashSet<StreamId>();
+        var own = from.map(first -> new EqualIds(stream, group).of(asked.consumer(), first));
+        for (var pending : own.orElse(List.of())) {
+            var id = pending.id();
+            if (ids.size() == asked.most()) {
+                break;
+            } else if (!ids.add(id)) {
+                continue;
+            }
+            var entries = stream.all(id);
+            if (entries.isEmpty()) {
+                answers.add(Answer.many(Streams.id(id), Answer.NO_ARRAY));
+            } else {
+                entries.forEach(entry -> answers.add(Streams.entry(entry)));
+                again.add(new Claimed(id, StreamReleases.again(pending.delivery().count())));
             }
         }
         var done = consumer.claim(writing, writing.time().millis(), again);

@@ -160,11 +160,8 @@ public final class StreamReleases {
         for (var pending : found) {
             var id = pending.id();
             var delivery = pending.delivery();
-            reply.add(
-                    entry(
-                            stream.range(id, id, 1).getFirst(),
-                            Math.max(0, now - delivery.millis()),
-                            delivery.count()));
+            var since = Math.max(0, now - delivery.millis());
+            stream.all(id).forEach(each -> reply.add(entry(each, since, delivery.count())));
             claimed.add(new Claimed(id, again(delivery.count())));
         }
         return claimed.isEmpty() ? Answer.OK : consumer.claim(writing, now, claimed);

@@ -5,7 +5,6 @@ import static io.minidote.doors.redis.command.CommandGroup.STREAM;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamOperation;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// XDELEX and XACKDEL: remove entries with regard to the groups.
 public final class StreamRemovals {
@@ -117,19 +117,20 @@ public final class StreamRemovals {
         var group = before.group(request.word(2)).orElseThrow();
         var pending = new TreeSet<>(ids);
         pending.removeIf(id -> group.find(id).isEmpty());
-        var acknowledgement =
-                new StreamOperation.Acknowledge(request.word(2), List.copyOf(pending));
+        var all = new EqualIds(before, group).acknowledge(writing, request.word(2), pending);
         if (!pending.isEmpty()
-                && Streams.update(writing, request, List.of(acknowledgement), Answer.OK)
+                && Streams.update(writing, request, all.operations(), Answer.OK)
                         instanceof Answer.Failure failure) {
             return failure;
         }
         var stream = writing.read(Streams.KIND.key(request, 1));
         var needed = references.needed(stream);
-        var gone = pending.stream().filter(id -> !needed.contains(id)).toList();
+        var after = stream.group(request.word(2)).orElseThrow();
+        Predicate<StreamId> stays = id -> needed.contains(id) || after.find(id).isPresent();
+        var gone = pending.stream().filter(stays.negate()).toList();
         var answers = new ArrayList<Answer>();
         for (var id : ids) {
-            answers.add(!pending.remove(id) ? ABSENT : needed.contains(id) ? NEEDED : Answer.ONE);
+            answers.add(!pending.remove(id) ? ABSENT : stays.test(id) ? NEEDED : Answer.ONE);
         }
         return Streams.update(
                 writing, request, references.remove(stream, gone), new Answer.Many(answers));
