@@ -52,7 +52,6 @@ class Arm64Test {
         ports = FreePorts.find(4);
         secrets = Secrets.make(folder, ARM, "x86");
         var data = Released.LAST.unpack("killed", folder.resolve("sample"));
-        Files.deleteIfExists(data.resolve("peers"));
         var emulated =
                 Map.of(
                         "MINIDOTE_JAVA_HOME",

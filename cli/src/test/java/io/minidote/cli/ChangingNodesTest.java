@@ -164,36 +164,6 @@ class ChangingNodesTest {
     }
 
     @Test
-    void anUpgradedNodeWaitsForOneOfTheEarlierRelease() throws Exception {
-        var build =
-                new Surroundings(List.of(), Optional.of(Released.FIRST.requireJar().toString()));
-        var place = LocalCluster.place(folder, "n0", ports.get(4), ports.get(0));
-        var earlier = NodeProcess.start(place, build, 4, List.of("--nodes", members, "--found"));
-        try {
-            earlier.awaitServing(SOON);
-            try (var there = earlier.connect(SOON)) {
-                try (var upgraded = start(1);
-                        var client = upgraded.connect()) {
-                    setLate(client, "drained", "1");
-                }
-                assertThat(there.call("EXISTS", "drained").number()).isOne();
-
-                // That release repeats the backlog each second, and its clock follows all copies.
-                line.change(Duration.ofMillis(20), 3 * BYTES_PER_SECOND / 4);
-                setLate(there, "missed", "1");
-                var back = start(1, Map.of("start.catch-up", "2 min"));
-                assertThat(ask(back, "DEL", "missed").number()).isOne();
-                assertThat(back.server().node().failover().expired()).containsEntry("catch-up", 0L);
-
-                there.call("SET", "recent", "1");
-                assertThat(ask(back, "EXISTS", "recent").number()).isOne();
-            }
-        } finally {
-            earlier.kill();
-        }
-    }
-
-    @Test
     void aLeavingNodeHoldsItsClientsInsteadOfRefusingThem() throws Exception {
         var staying = start(0);
         var leaving = start(1);

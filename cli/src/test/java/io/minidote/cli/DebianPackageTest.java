@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The settings, launcher and maintainer scripts of the Debian package, installed by dpkg without a
 /// terminal in a folder that stands for the root of a machine without systemd. The package has no
@@ -31,7 +28,7 @@ class DebianPackageTest {
     private static final List<String> ABOUT_USERS =
             List.of("adduser", "deluser", "getent", "chown", "deb-systemd-helper");
 
-    /// Gives a package other tuning than the former releases have.
+    /// Gives a package a known tuning.
     private static final String TUNING =
             "printf '%s\\n' '[G1]' -XX:MaxGCPauseMillis=77 -XX:SurvivorRatio=5 [] -XX:TrimNativeHeapInterval=5 -Dnew >conf/jvm.options";
 
@@ -77,20 +74,6 @@ class DebianPackageTest {
                         + changes);
     }
 
-    /// The files that 0.5 and 0.6 have in `/etc`.
-    private String buildFormer(String release) throws Exception {
-        return pack(
-                "0.1.0~snapshot",
-                """
-                mkdir -p DEBIAN etc/minidote usr/lib/minidote/conf
-                cp "$DEPLOY/deb/former/%s.options" etc/minidote/jvm.options
-                echo '# former' >etc/minidote/minidote.toml
-                ln -s ../../../../etc/minidote/jvm.options usr/lib/minidote/conf
-                printf '/etc/minidote/%%s\\n' minidote.toml jvm.options >DEBIAN/conffiles
-                """
-                        .formatted(release));
-    }
-
     /// @return the package's file
     private String pack(String version, String commands) throws Exception {
         var stage = Files.createDirectory(folder.resolve("stage-" + version));
@@ -124,12 +107,6 @@ class DebianPackageTest {
                         .expect(0)
                         .strip()
                         .split(" "));
-    }
-
-    /// Installs a package with the option of dpkg that docs/upgrading.md has for a rollback.
-    private void rollBack(String file) throws Exception {
-        var command = InstallingPageTest.blocks("upgrading", "### The Debian package").get(1);
-        dpkg(command.replaceAll("(?s).*Dpkg::Options::=(\\S+).*", "$1"), "--install", file);
     }
 
     /// Runs dpkg on the folder. It fails at a question.
@@ -173,51 +150,6 @@ class DebianPackageTest {
         dpkg("--purge", "minidote");
         assertThat(data.getParent()).doesNotExist();
         assertThat(config.getParent()).doesNotExist();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0.5", "0.6"})
-    void uneditedTuningOfAFormerReleaseIsReplaced(String release) throws Exception {
-        var former = buildFormer(release);
-        dpkg("--install", former);
-        Files.writeString(config, "edited");
-        dpkg("--install", build("1", TUNING));
-        assertThat(config).hasContent("edited");
-        assertThat(options).doesNotExist();
-        assertThat(launch())
-                .contains("-XX:MaxGCPauseMillis=77")
-                .doesNotContain("-XX:MaxGCPauseMillis=100");
-
-        rollBack(former);
-        assertThat(config).hasContent("edited");
-        assertThat(options)
-                .hasSameTextualContentAs(SCRIPTS.resolve("former/" + release + ".options"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0.5", "0.6"})
-    void onlyTheEditsOfFormerTuningKeepTheirEffect(String release) throws Exception {
-        var former = buildFormer(release);
-        dpkg("--install", former);
-        var edited =
-                Files.readString(options)
-                                .replace("SurvivorRatio=4", "SurvivorRatio=6")
-                                .replace("-XX:TrimNative", "# -XX:TrimNative")
-                                .replace("\n", "\r\n")
-                        + "[node]\n-Xss3m\n[tool]\n-Xss4m\n";
-        Files.writeString(options, edited);
-        for (var version : List.of("1", "2")) {
-            dpkg("--install", build(version, TUNING));
-            assertThat(launch())
-                    .contains("-XX:SurvivorRatio=6", "-Xss3m", "-XX:MaxGCPauseMillis=77", "-Dnew")
-                    .doesNotContain("-XX:SurvivorRatio=5", "-Xss4m", "-XX:MaxGCPauseMillis=100")
-                    .noneMatch(option -> option.matches(".*(TrimNative|InlineSmallCode).*"));
-        }
-
-        rollBack(former);
-        assertThat(options).hasBinaryContent(edited.getBytes(StandardCharsets.UTF_8));
-        dpkg("--purge", "minidote");
-        assertThat(options).doesNotExist();
     }
 
     @Test

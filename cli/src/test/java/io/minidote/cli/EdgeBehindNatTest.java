@@ -11,12 +11,10 @@ import io.minidote.programs.Child;
 import io.minidote.programs.OnlyLong;
 import io.minidote.programs.Program;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,23 +71,6 @@ class EdgeBehindNatTest {
         assertThat(network.callers(PEER_PORT))
                 .hasSize(2)
                 .allMatch(from -> from.contains("203.0.113.99"));
-    }
-
-    /// The edge's key would be a hub's if that release ignored the role in its certificate.
-    @Test
-    void theLastReleaseRefusesAnEdgeAndItsKey() throws Exception {
-        var release = Optional.of(Released.SEVENTH.requireJar().toString());
-        start("a", NatNetwork.HUB, new Surroundings(Space.CENTRE.prefix(), release));
-        startEdge();
-
-        soon(() ->
-                assertThat(edge("GET", "stock"))
-                        .contains("its release has no edges: upgrade all hubs first"));
-        var copy =
-                start("shop", NatNetwork.HUB, new Surroundings(Space.CENTRE.prefix(), release), 1);
-        soon(() ->
-                assertThat(Files.readString(copy.place().log()))
-                        .contains("it is for the node 'shop:edge'"));
     }
 
     @Test

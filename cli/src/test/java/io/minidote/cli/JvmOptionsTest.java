@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.programs.Child;
@@ -220,16 +221,8 @@ class JvmOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-8, false",
-        "UTF-8, true",
-        "UTF-16LE, true",
-        "UTF-16BE, true",
-        "UTF-16LE, false",
-        "UTF-16BE, false"
-    })
-    void appendedOptionAppliesWithAnyEncodingAndLineEnd(Charset charset, boolean hasMark)
-            throws Exception {
+    @ValueSource(booleans = {false, true})
+    void appendedOptionAppliesWithAMarkAndEitherLineEnd(boolean hasMark) throws Exception {
         var serve = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m bin/minidote serve";
         var expected =
                 arguments("25", serve).replace("-XX:+UnlockDiag", "-Down=* x -XX:+UnlockDiag");
@@ -237,8 +230,8 @@ class JvmOptionsTest {
                 (hasMark ? "\uFEFF" : "")
                         + Files.readString(folder.resolve("conf/jvm.options"))
                         + " \n# Größe\n\t -Down=* x \t";
-        for (var end : List.of("\n", "\r", "\r\n")) {
-            Files.writeString(folder.resolve("own"), text.replace("\n", end), charset);
+        for (var end : List.of("\n", "\r\n")) {
+            Files.writeString(folder.resolve("own"), text.replace("\n", end));
             assertThat(arguments("25", "cp own conf/jvm.options; " + serve)).isEqualTo(expected);
         }
     }
@@ -253,13 +246,18 @@ class JvmOptionsTest {
                 .contains("jvm.options is no file");
     }
 
-    @Test
-    void furtherOptionInALineIsNoPartOfAValue() throws Exception {
-        write("own", "-Da=b -c \t-Xmx.5g -Dd=e -XX:OnError=curl -XPOST f");
-        var commands =
-                ". \"$DEPLOY/lib/jvm-options.sh\"; read_jvm_options own 25; printf '<%s>' \"${tuning[@]}\"";
-        assertThat(new Shell(folder).run(commands))
-                .isEqualTo("<-Da=b -c><-Xmx524288k><-Dd=e><-XX:OnError=curl -XPOST f>");
+    @ParameterizedTest
+    @CsvSource({
+        "-Da=b -Xmx1g, UTF-8, one option in a line",
+        "-Xmx1g, UTF-16, save the file as UTF-8",
+        "-Xmx1g, UTF-16LE, save the file as UTF-8",
+        "'# mine|-Xmx1g', UTF-8, LF or CRLF"
+    })
+    void fileThatWouldBeMisreadIsRefused(String text, Charset charset, String message)
+            throws Exception {
+        Files.writeString(folder.resolve("own"), text.replace('|', '\r'), charset);
+        assertThat(launch(2, "25", "cp own conf/local.options; bin/minidote serve 2>&1"))
+                .contains("local.options", message);
     }
 
     @Test
@@ -267,20 +265,8 @@ class JvmOptionsTest {
         assertThat(
                         arguments(
                                 "25",
-                                "echo -XX:ActiveProcessorCount=32 >>conf/jvm.options; MINIDOTE_JAVA_OPTS=$'-XX:ActiveProcessorCount=1 -XX:MaxRAM=8.5g\\r' bin/minidote serve"))
-                .contains("-XX:MaxNewSize=128m ", "-XX:MaxRAM=8912896k -cp");
-    }
-
-    @Test
-    void sizesMayHaveFractions() throws Exception {
-        assertThat(
-                        arguments(
-                                "25",
-                                "echo -Xmx.5G >>conf/jvm.options; MINIDOTE_JAVA_OPTS='-XX:MaxRAM=1.5g -Xss1.08m -Da=1.5g' bin/minidote serve"))
-                .contains(
-                        "-Dminidote.memory=1610612736 ",
-                        "-Xmx524288k ",
-                        "-XX:MaxRAM=1572864k -Xss1105k -Da=1.5g");
+                                "echo -XX:ActiveProcessorCount=32 >>conf/jvm.options; MINIDOTE_JAVA_OPTS=$'-XX:ActiveProcessorCount=1 -XX:MaxRAM=8g\\r' bin/minidote serve"))
+                .contains("-XX:MaxNewSize=128m ", "-XX:MaxRAM=8g -cp");
     }
 
     /// The JVM applies its percentage to `memory.max`, or to the machine's 16 GiB.

@@ -11,14 +11,11 @@ import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
-import io.minidote.programs.Cases;
-import io.minidote.programs.OnlyLong;
 import io.minidote.torture.verdict.Agreement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +35,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A cluster of an earlier release is upgraded node by node, while clients write at each node. The
+/// A cluster of the last release is upgraded node by node, while clients write at each node. The
 /// first and the last node begin as processes of that release. The second joins the mixed cluster.
 /// Before the last upgrade, the first node is rolled back once.
 @Timeout(600)
@@ -53,6 +48,7 @@ class MixedReleasesTest {
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final int NODES = 3;
     private static final int LAST = NODES - 1;
+    private static final List<String> SITES = List.of("x", "x", "y");
     private static final List<Integer> FOUNDERS = List.of(0, LAST);
 
     /// The minimum of acknowledged writes before a node stops, and again after its start.
@@ -74,9 +70,6 @@ class MixedReleasesTest {
 
     private List<NodePlace> places = List.of();
 
-    /// The `node.site` of each node; empty for none.
-    private List<String> sites = List.of("", "", "");
-
     private int drawn;
     private volatile boolean writing;
     private volatile int enough;
@@ -92,53 +85,8 @@ class MixedReleasesTest {
     }
 
     @Test
-    void firstReleaseIsUpgradedAndItsLimitsHoldUntilThen() throws Exception {
-        start(Released.FIRST);
-        for (var i = 0; i < LAST; i++) {
-            upgrade(i);
-            assertThat(upgradeStatus(i)).contains("\"complete\":false").contains("n" + NODES);
-            assertThat(call(i, "SET", "large", "x".repeat(9_000_000)).toString())
-                    .contains("accepts at most 8388608");
-        }
-        earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.FIRST);
-        rollBack(Released.FIRST);
-        upgrade(0);
-        upgrade(LAST);
-        awaitNewFormats();
-        largeValueReachesTheLastNode(20_000_000);
-        noWriteIsLost();
-    }
-
-    @Test
-    @OnlyLong
-    void secondReleaseIsUpgradedAndItsFormatsStayInUse() throws Exception {
-        start(Released.SECOND, "--http-port=off", "--script-timeout=60s");
-        awaitNewFormats();
-        for (var i = 0; i < LAST; i++) {
-            upgrade(i);
-            assertThat(upgradeStatus(i)).contains("\"complete\":false,\"level\":1");
-            assertThat(upgradeStatus(LAST)).contains("\"complete\":true");
-        }
-        earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.SECOND);
-        try (var connection = connect(LAST)) {
-            Transcript.of(Released.SECOND, "updates").check(connection);
-        }
-        statesAreEqual();
-        largeValueReachesTheLastNode(9_000_000);
-        upgrade(LAST);
-        awaitNewFormats();
-        noWriteIsLost();
-    }
-
-    @ParameterizedTest
-    @MethodSource
-    void laterReleaseIsUpgradedAndItsStrongKeysStayStrong(Released release) throws Exception {
-        var hasSites = release.compareTo(Released.SIXTH) >= 0;
-        var hasRoutes = release.compareTo(Released.SEVENTH) >= 0;
-        if (hasSites) {
-            sites = List.of("x", "x", "y");
-        }
-        start(release, "--http-port=off", "--script-timeout=60s");
+    void theLastReleaseIsUpgradedAndRolledBackUnderLoad() throws Exception {
+        start("--http-port=off", "--script-timeout=60s");
         awaitNewFormats();
         for (var database : List.of("0", DATABASE)) {
             call(0, "MINIDOTE.ADMIN", "strong", "add", "lock:*", "--database", database).text();
@@ -148,60 +96,46 @@ class MixedReleasesTest {
             upgrade(i);
             eachNodeDrawsTheNextNumber();
         }
-        earlierNodeReadsEveryTypeFromAnUpgradedOne(release);
-        rollBack(release);
+        earlierNodeReadsEveryTypeFromAnUpgradedOne();
+        rollBack();
         eachNodeDrawsTheNextNumber();
         upgrade(0);
         try (var connection = connect(LAST)) {
-            Transcript.of(release, "updates").check(connection);
+            Transcript.of(Released.LAST, "updates").check(connection);
         }
-        earlierNodeFollowsACopiedConsumerAndAReadOnlyMember();
         statesAreEqual();
-        earlierNodeJoinsWithAnEmptyDisk(release);
+        earlierNodeJoinsWithAnEmptyDisk();
         assertThat(upgradeStatus(0)).contains("\"complete\":false");
-        awaitEntriesOfTheLastNode(hasRoutes ? 1 : 2);
+        awaitOneEntryOfTheLastNode();
         upgrade(LAST);
         awaitNewFormats();
-        awaitEntriesOfTheLastNode(hasSites ? 1 : 2);
+        awaitOneEntryOfTheLastNode();
         everyNodeSeesWhatEachWrites();
         eachNodeDrawsTheNextNumber();
         noWriteIsLost();
     }
 
-    static List<Released> laterReleaseIsUpgradedAndItsStrongKeysStayStrong() {
-        return Cases.first(
-                1,
-                Released.SEVENTH,
-                Released.SIXTH,
-                Released.FIFTH,
-                Released.FOURTH,
-                Released.THIRD);
-    }
-
     /// The first node returns to the release. That reads today's snapshot, the log behind it and
     /// the other files, and continues as the same replica.
-    private void rollBack(Released release) throws Exception {
+    private void rollBack() throws Exception {
         var replica = replica(0);
         call(0, "SAVE").text();
         everyNodeSeesWhatEachWrites();
         upgraded.remove(0).close();
         earlier.put(
-                0,
-                NodeProcess.start(
-                        places.getFirst(), build(release), NODES, withSite(0, arguments)));
+                0, NodeProcess.start(places.getFirst(), build(), NODES, withSite(0, arguments)));
         earlier.get(0).awaitServing(SOON);
         assertThat(replica(0)).isEqualTo(replica);
         assertThat(places.getFirst().log()).content().doesNotContain("passed over");
         try (var connection = connect(0)) {
-            Transcript.of(release, "reads").check(connection);
+            Transcript.of(Released.LAST, "reads").check(connection);
         }
         everyNodeSeesWhatEachWrites();
         noWriteIsLost();
     }
 
-    /// Waits until `count` other nodes get the last node's updates directly, and the rest through a
-    /// peer.
-    private void awaitEntriesOfTheLastNode(int count) throws IOException {
+    /// Waits until one node gets the last node's updates directly, and the other through it.
+    private void awaitOneEntryOfTheLastNode() throws IOException {
         var origin = replica(LAST);
         await().atMost(SOON)
                 .untilAsserted(() -> {
@@ -215,18 +149,13 @@ class MixedReleasesTest {
                                         .path(origin)
                                         .asString(""));
                     }
-                    assertThat(sources)
-                            .doesNotContain("")
-                            .filteredOn(origin::equals)
-                            .hasSize(count);
+                    assertThat(sources).doesNotContain("").filteredOn(origin::equals).hasSize(1);
                 });
     }
 
     private List<String> withSite(int index, List<String> flags) {
         var all = new ArrayList<>(flags);
-        if (!sites.get(index).isEmpty()) {
-            all.add("--node-site=" + sites.get(index));
-        }
+        all.add("--node-site=" + SITES.get(index));
         return all;
     }
 
@@ -235,7 +164,7 @@ class MixedReleasesTest {
         return JsonMapper.shared().readTree(status).required("replica").asString();
     }
 
-    private void earlierNodeJoinsWithAnEmptyDisk(Released release) throws Exception {
+    private void earlierNodeJoinsWithAnEmptyDisk() throws Exception {
         earlier.get(LAST).kill();
         Folders.delete(places.get(LAST).data());
         var joining =
@@ -243,24 +172,10 @@ class MixedReleasesTest {
                         "--http-port=off",
                         "--join=" + NodePlace.HOST + ":" + places.getFirst().peerPort());
         earlier.put(
-                LAST,
-                NodeProcess.start(
-                        places.get(LAST), build(release), NODES, withSite(LAST, joining)));
+                LAST, NodeProcess.start(places.get(LAST), build(), NODES, withSite(LAST, joining)));
         earlier.get(LAST).awaitServing(SOON);
         everyNodeSeesWhatEachWrites();
         statesAreEqual();
-    }
-
-    /// This release stores both in new forms.
-    private void earlierNodeFollowsACopiedConsumerAndAReadOnlyMember() throws IOException {
-        call(0, "XGROUP", "CREATE", "stream", "g", "0", "MKSTREAM").text();
-        call(0, "XGROUP", "CREATECONSUMER", "stream", "g", "ann").number();
-        assertThat(call(0, "COPY", "stream", "copy").number()).isOne();
-        call(0, "MINIDOTE.WRITES", "OFF").text();
-        call(LAST, "MINIDOTE.AFTER", call(0, "MINIDOTE.CLOCK", "NODE").text(), "30000").text();
-        assertThat(call(LAST, "XGROUP", "CREATECONSUMER", "copy", "g", "ann").number()).isZero();
-        call(0, "MINIDOTE.WRITES", "ON").text();
-        everyNodeSeesWhatEachWrites();
     }
 
     /// A request id makes it safe to ask again while the voters change.
@@ -278,17 +193,17 @@ class MixedReleasesTest {
         }
     }
 
-    private static Surroundings build(Released release) throws IOException {
+    private static Surroundings build() throws IOException {
         // These nodes live for seconds, so their start is most of their work.
         var options =
                 "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions"
                         + " -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false";
         return new Surroundings(
-                List.of("env", options), Optional.of(release.requireJar().toString()));
+                List.of("env", options), Optional.of(Released.requireJar().toString()));
     }
 
-    private void start(Released release, String... flags) throws Exception {
-        var build = build(release);
+    private void start(String... flags) throws Exception {
+        var build = build();
         var ports = FreePorts.find(2 * NODES);
         places =
                 LocalCluster.places(
@@ -327,13 +242,15 @@ class MixedReleasesTest {
                         "node.name",
                         place.name(),
                         "node.site",
-                        sites.get(index),
+                        SITES.get(index),
                         finding.getKey(),
                         finding.getValue(),
                         "peer.port",
                         Integer.toString(place.peerPort()),
                         "redis.port",
                         Integer.toString(place.redisPort()),
+                        "peer.password",
+                        "which the release can't prove",
                         "script.timeout",
                         "60s");
         upgraded.put(index, NodeInTest.serving(place.data(), settings));
@@ -394,31 +311,21 @@ class MixedReleasesTest {
                         .until(() -> upgradeStatus(at).contains("\"complete\":true")));
     }
 
-    private void earlierNodeReadsEveryTypeFromAnUpgradedOne(Released release) throws IOException {
-        var writes = release.lines("writes.redis");
-        if (release.compareTo(Released.FIFTH) >= 0) {
-            // In one pipeline with strong writes, its long scripts would count against
-            // strong.timeout.
-            var byStrength =
-                    writes.stream()
-                            .collect(
-                                    Collectors.partitioningBy(
-                                            line -> line.startsWith("SET lock:")));
-            send(0, byStrength.get(true));
-            send(0, byStrength.get(false));
-        } else {
-            send(0, writes);
-        }
+    private void earlierNodeReadsEveryTypeFromAnUpgradedOne() throws IOException {
+        var writes = Released.LAST.lines("writes.redis");
+        // In one pipeline with strong writes, its long scripts would count against
+        // strong.timeout.
+        var byStrength =
+                writes.stream()
+                        .collect(Collectors.partitioningBy(line -> line.startsWith("SET lock:")));
+        send(0, byStrength.get(true));
+        send(0, byStrength.get(false));
         try (var connection = connect(LAST)) {
-            Transcript.of(release, "reads").check(connection);
+            Transcript.of(Released.LAST, "reads").check(connection);
         }
     }
 
-    private void send(int index, List<String> commands) throws IOException {
-        // In a table, 4e3a289d takes many seconds to apply a script that builds a long list. So
-        // these scripts come first, while the bucket is small.
-        var writes = new ArrayList<>(commands);
-        writes.sort(Comparator.comparing(line -> !line.matches("EVAL .*PUSH.*-list")));
+    private void send(int index, List<String> writes) throws IOException {
         try (var connection = connect(index)) {
             assertThat(Transcript.send(writes, connection))
                     .filteredOn(Reply.Failure.class::isInstance)
@@ -426,12 +333,6 @@ class MixedReleasesTest {
                     .allMatch(reply -> reply.failsWith("ERR The ID specified in XADD"));
         }
         everyNodeSeesWhatEachWrites();
-    }
-
-    private void largeValueReachesTheLastNode(int bytes) throws IOException {
-        assertThat(call(0, "SET", "large", "x".repeat(bytes)).text()).isEqualTo("OK");
-        everyNodeSeesWhatEachWrites();
-        assertThat(call(LAST, "STRLEN", "large").number()).isEqualTo(bytes);
     }
 
     private void noWriteIsLost() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import org.junit.jupiter.api.Test;
 import static io.minidote.cli.ShardedSearchTest.call;
 import static io.minidote.cli.ShardedSearchTest.createAtOneShard;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,27 +8,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
-import io.minidote.programs.Cases;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// A shard of each release with search works beside an upgraded one.
+/// A shard of the last release works beside an upgraded one.
 @Tag("slow")
 class MixedShardsTest {
 
-    @ParameterizedTest
-    @MethodSource
-    void eachSearchesAndEditsTheOther(Released release, @TempDir Path folder) throws Exception {
+    @Test
+    void eachSearchesAndEditsTheOther(@TempDir Path folder) throws Exception {
         var build =
                 new Surroundings(
                         List.of("env", "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"),
-                        Optional.of(release.requireJar().toString()));
+                        Optional.of(Released.requireJar().toString()));
         try (var shards = new ShardsInTest(folder, 2, 1, Map.of())) {
             var place =
                     LocalCluster.place(folder, "s2-a", shards.port(1, 0), shards.peerPort(1, 0));
@@ -65,9 +62,5 @@ class MixedShardsTest {
                 process.kill();
             }
         }
-    }
-
-    static List<Released> eachSearchesAndEditsTheOther() {
-        return Cases.first(1, Released.SEVENTH, Released.SIXTH, Released.FIFTH);
     }
 }

@@ -2,26 +2,21 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.local.FreePorts;
 import io.minidote.programs.Child;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// The programs of the releases compile and run as modules, with only the exported packages.
 @Timeout(300)
@@ -39,22 +34,17 @@ class ModulePathTest {
 
     private final StringWriter output = new StringWriter();
 
-    @ParameterizedTest
-    @EnumSource
-    void releasedProgramRuns(Released release) throws Exception {
-        assertThat(compile(Files.readString(release.sample("Shop.java"))))
+    @Test
+    void releasedProgramRuns() throws Exception {
+        assertThat(compile(Files.readString(Released.LAST.sample("Shop.java"))))
                 .as("%s", output)
                 .isZero();
         var path = new ArrayList<>(libraries());
         path.add(folder.resolve("classes"));
-        var expected = release.lines("Shop.expected");
-        if (release.shopExits()) {
-            // The output of a process includes its log.
-            assertThat(Child.java("-p", joined(path), "-m", "shop/shop.Shop").expect(0).lines())
-                    .containsSubsequence(expected);
-        } else {
-            assertThat(run(path)).isEqualTo(expected);
-        }
+        var expected = Released.LAST.lines("Shop.expected");
+        // The output of a process includes its log.
+        assertThat(Child.java("-p", joined(path), "-m", "shop/shop.Shop").expect(0).lines())
+                .containsSubsequence(expected);
     }
 
     @Test
@@ -62,23 +52,6 @@ class ModulePathTest {
         assertThat(compile("public class Shop { io.minidote.engine.Replica replica; }"))
                 .isNotZero();
         assertThat(output.toString()).contains("package io.minidote.engine is not visible");
-    }
-
-    private List<String> run(List<Path> path) throws Exception {
-        var boot = ModuleLayer.boot();
-        var modules =
-                boot.configuration()
-                        .resolve(
-                                ModuleFinder.of(path.toArray(Path[]::new)),
-                                ModuleFinder.of(),
-                                Set.of("shop"));
-        var printed = new StringWriter();
-        boot.defineModulesWithOneLoader(modules, ClassLoader.getPlatformClassLoader())
-                .findLoader("shop")
-                .loadClass("shop.Shop")
-                .getMethod("run", PrintWriter.class, Path.class, int.class)
-                .invoke(null, new PrintWriter(printed), folder, FreePorts.find(1).getFirst());
-        return printed.toString().lines().toList();
     }
 
     private static String joined(List<Path> path) {

@@ -11,43 +11,36 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.ZipInputStream;
 
-/// The earlier releases, with their samples and their builds.
+/// The earlier releases, with their stored data. Only the last has a build, and samples of its
+/// interfaces.
 enum Released {
-    FIRST("0f73bf2", "minidote.jar"),
-    SECOND("4e3a289d", "lib/minidote.jar"),
-    THIRD("ada4d1bf", "lib/minidote.jar"),
-    FOURTH("56d83666", "lib/minidote.jar"),
-    FIFTH("4b7549be", "lib/minidote.jar"),
-    SIXTH("e9f2fe1a", "lib/minidote.jar"),
-    SEVENTH("f60b0b63", "lib/minidote.jar");
+    FIRST("0f73bf2"),
+    SECOND("4e3a289d"),
+    THIRD("ada4d1bf"),
+    FOURTH("56d83666"),
+    FIFTH("4b7549be"),
+    SIXTH("e9f2fe1a"),
+    SEVENTH("f60b0b63"),
+    EIGHTH("10c72cf5");
 
-    static final Released LAST = SEVENTH;
+    static final Released LAST = EIGHTH;
 
     private static final Path SAMPLES = Path.of("src/test/resources/io/minidote/cli/released");
 
     private final String commit;
-    private final String jar;
 
-    Released(String commit, String jar) {
+    Released(String commit) {
         this.commit = commit;
-        this.jar = jar;
     }
 
-    /// The jar that `.ci/released` has built. Skips the test if there is none. Only tests of
-    /// `-Plong` may use a release between the first and the last.
-    Path requireJar() throws IOException {
-        var build = Path.of("../target/released", commit);
+    /// The jar of the last release, which `.ci/released` has built. Skips the test if there is
+    /// none.
+    static Path requireJar() throws IOException {
+        var build = Path.of("../target/released", LAST.commit);
         if (!Files.exists(build.resolve("built"))) {
-            Program.skip(
-                    "release " + commit,
-                    this == FIRST || this == LAST ? ".ci/released" : ".ci/released --all");
+            Program.skip("release " + LAST, ".ci/released");
         }
-        return build.resolve("cli/target/minidote").resolve(jar).toRealPath();
-    }
-
-    /// Whether its `Shop.java` has only a `main` that exits, and so needs a process of its own.
-    boolean shopExits() {
-        return this == SEVENTH;
+        return build.resolve("cli/target/minidote/lib/minidote.jar").toRealPath();
     }
 
     Path sample(String name) {
@@ -72,6 +65,8 @@ enum Released {
                 }
             }
         }
+        // The node must not call the recorded ports.
+        Files.deleteIfExists(folder.resolve("data/peers"));
         return folder.resolve("data");
     }
 

@@ -23,7 +23,7 @@ class ReleasedBudgetTest extends BudgetScenario {
     @BeforeEach
     @Override
     void start() throws Exception {
-        var launcher = Released.LAST.requireJar().resolveSibling("../bin/minidote");
+        var launcher = Released.requireJar().resolveSibling("../bin/minidote");
         // The shell replaces the launcher of this build.
         var released =
                 List.of(

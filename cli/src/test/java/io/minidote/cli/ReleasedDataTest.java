@@ -1,5 +1,17 @@
 package io.minidote.cli;
 
+import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.doors.redis.options.NodeInfo;
+import io.minidote.doors.redis.options.Admin;
+import io.minidote.doors.redis.RedisDoor;
+import io.minidote.storage.DataDirectory;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
+import java.util.function.Function;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.minidote.cli.Released.EIGHTH;
 import static io.minidote.cli.Released.FIFTH;
 import static io.minidote.cli.Released.FIRST;
 import static io.minidote.cli.Released.FOURTH;
@@ -77,7 +89,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FIFTH", "SIXTH", "SEVENTH"})
+    @EnumSource(names = {"FIFTH", "SIXTH", "SEVENTH", "EIGHTH"})
     void backupBringsIndexesAndLargeKeys(Released release) throws IOException {
         try (var node = open(folder.resolve("data"), Map.of())) {
             restore(release, node);
@@ -87,7 +99,15 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SIXTH,killed", "SIXTH,clean", "SIXTH,joined", "SEVENTH,killed", "SEVENTH,clean"})
+    @CsvSource({
+        "SIXTH,killed",
+        "SIXTH,clean",
+        "SIXTH,joined",
+        "SEVENTH,killed",
+        "SEVENTH,clean",
+        "EIGHTH,killed",
+        "EIGHTH,clean"
+    })
     void recordsAndImagesAreReadAndUpdated(Released release, String archive) throws IOException {
         var joined = archive.equals("joined");
         var settings =
@@ -202,7 +222,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @EnumSource(
-            names = {"FIRST", "FIFTH", "SEVENTH"},
+            names = {"FIRST", "FIFTH", "SEVENTH", "EIGHTH"},
             mode = EnumSource.Mode.EXCLUDE)
     void concurrentUpdatesThatAreNotStableAreRead(Released release) throws IOException {
         var settings = Map.of("node.name", "a", "found", "true");
@@ -214,12 +234,129 @@ class ReleasedDataTest {
         }
     }
 
+    /// The sample has a held level, which this release can't keep.
     @Test
     void deletionsOfLargeKeysThatAreNotStableSpareConcurrentUpdates() throws IOException {
-        var settings = Map.of("node.name", "a", "found", "true");
-        try (var node = open(SEVENTH.unpack("unstable", folder), settings)) {
+        var data = SEVENTH.unpack("unstable", folder);
+        assertRefusedUnchanged(data, "a", 6);
+        var settings = Map.of("node.name", "a", "found", "true", "release-level", "true");
+        try (var node = open(data, settings)) {
             check(node, Transcript.of(SEVENTH, "unstable"));
             check(node, Transcript.of(SEVENTH, "unstable-updates"));
+        }
+        try (var node = open(data, Map.of("node.name", "a"))) {
+            assertThat(status(node)).contains("\"held\":false");
+        }
+    }
+
+    @Test
+    void aFileThatHoldsAnOldLevelIsRefused() throws IOException {
+        var data = FIRST.unpack("killed", folder);
+        Files.createFile(data.resolve("hold-level"));
+        assertRefusedUnchanged(data, "minidote", 0);
+    }
+
+    private static void assertRefusedUnchanged(Path data, String name, int level)
+            throws IOException {
+        var before = files(data);
+        assertThatThrownBy(() -> open(data, Map.of("node.name", name, "log.sync", "everysec")))
+                .hasMessageContainingAll("format level at " + level, "0.8", "--release-level");
+        assertThat(files(data)).isEqualTo(before);
+    }
+
+    /// The time of the last change of each file but the lock.
+    private static Map<Path, FileTime> files(Path data) throws IOException {
+        var times = new TreeMap<Path, FileTime>();
+        try (var all = Files.walk(data)) {
+            for (var file : all.filter(Files::isRegularFile).toList()) {
+                times.put(file, Files.getLastModifiedTime(file));
+            }
+        }
+        times.remove(data.resolve("lock"));
+        return times;
+    }
+
+    @Test
+    void bulkCopiesThatAreNotStableSpareConcurrentUpdates() throws IOException {
+        var settings = Map.of("node.name", "a", "found", "true");
+        try (var node = open(EIGHTH.unpack("unstable", folder), settings)) {
+            check(node, Transcript.of(EIGHTH, "unstable"));
+            check(node, Transcript.of(EIGHTH, "unstable-updates"));
+        }
+    }
+
+    @Test
+    void aHubAndItsEdgeExchangeTheirUnsharedUpdates() throws IOException {
+        var port = FreePorts.find(1).getFirst().toString();
+        var nodes = "hub@" + NodePlace.HOST + ":" + port;
+        var ofHub = Map.of("node.name", "hub", "nodes", nodes, "peer.port", port, "found", "true");
+        var ofEdge = Map.of("node.name", "shop", "nodes", nodes, "node.role", "edge");
+        try (var hub = open(EIGHTH.unpack("edge-hub", folder.resolve("hub")), ofHub);
+                var edge = open(EIGHTH.unpack("edge-shop", folder.resolve("shop")), ofEdge)) {
+            awaitAll(Transcript.of(EIGHTH, "edge"), hub, edge);
+        }
+    }
+
+    /// Both were cut off. Each first serves alone, so its new updates are concurrent with the old
+    /// ones of the other.
+    @Test
+    void nodesThatAreAllStoppedAndStartedKeepTheirUnsharedUpdates() throws IOException {
+        var ports = FreePorts.find(2);
+        var nodes = "a@%1$s:%2$d,b@%1$s:%3$d".formatted(NodePlace.HOST, ports.get(0), ports.get(1));
+        Function<String, Map<String, String>> settings =
+                name ->
+                        Map.of(
+                                "node.name",
+                                name,
+                                "nodes",
+                                nodes,
+                                "peer.port",
+                                ports.get(name.equals("a") ? 0 : 1).toString());
+        var ofA = inPlace(SEVENTH.unpack("unshared-a", folder.resolve("a")));
+        var ofB = inPlace(SEVENTH.unpack("unshared-b", folder.resolve("b")));
+        try (var a = open(ofA, settings.apply("a"))) {
+            var commands = List.of("COPY queue queue-of-a", "JSON.SET document $ [1]", "GET stock");
+            check(a, new Transcript(commands, List.of("1", "OK", "105")));
+            assertThat(Said.by("status", "--at", "" + a.port()).out())
+                    .contains("not complete: waiting for the upgrade of b");
+        }
+        try (var b = open(ofB, settings.apply("b"));
+                var a = open(ofA, settings.apply("a"))) {
+            awaitAll(Transcript.of(SEVENTH, "unshared"), a, b);
+            var commands = List.of("LLEN queue-of-a", "JSON.GET document", "INCR lock:number");
+            check(b, new Transcript(commands, List.of("3", "[1]", "2")));
+            check(a, new Transcript(List.of("INCR lock:number"), List.of("3")));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> status(a).contains("\"complete\":true"));
+        }
+    }
+
+    /// Makes an unpacked directory the original, so that its replica continues with its vote.
+    private static Path inPlace(Path data) throws IOException {
+        var here = data.resolveSibling("here");
+        DataDirectory.open(here, "here", 1).close();
+        var machine = Files.readAllLines(here.resolve("identity")).get(2);
+        var text =
+                Files.readString(data.resolve("identity"))
+                        .replaceFirst("machine: .*", machine)
+                        .replaceFirst("inode: .*", "inode: " + Files.getAttribute(data, "unix:ino"))
+                        .replaceFirst("checksum: .*\n", "");
+        var checksum = new CRC32C();
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
+        Files.writeString(
+                data.resolve("identity"), text + "checksum: %08x\n".formatted(checksum.getValue()));
+        return data;
+    }
+
+    private static void awaitAll(Transcript transcript, NodeInTest... nodes) {
+        for (var node : nodes) {
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> check(node, transcript));
+        }
+    }
+
+    private static String status(NodeInTest node) throws IOException {
+        try (var connection = node.connect()) {
+            return connection.call("MINIDOTE.ADMIN", "status", "--json").text();
         }
     }
 
@@ -230,6 +367,24 @@ class ReleasedDataTest {
             // This backup has no users.
             check(node, Transcript.of(SECOND, "reads").before("users"));
             check(node, Transcript.of(SECOND, "dumps"));
+        }
+    }
+
+    /// The port answers as release 0.7 does.
+    @Test
+    void aToolRefusesAnOldNode() throws IOException {
+        try (var node = open(folder.resolve("data"), Map.of())) {
+            var options = RedisDoorOptions.at(0).with(it -> it.version = "0.7.0");
+            var access = node.server().node();
+            try (var door = RedisDoor.open(options, access, Admin.none(), NodeInfo.none())) {
+                var file = folder.resolve("old.backup");
+                var said =
+                        Said.by("backup", "--at", "" + door.address().getPort(), file.toString());
+                assertThat(said.exitCode()).isNotZero();
+                assertThat(said.err())
+                        .contains("runs 0.7 or earlier: use its own minidote command");
+                assertThat(file).doesNotExist();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,12 +27,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The commands, flags, status fields, HTTP requests and metrics of the releases still exist.
+/// The commands, flags, status fields, HTTP requests and metrics of the last release still exist.
 @Tag("slow")
 class ReleasedInterfacesTest {
 
@@ -77,17 +76,15 @@ class ReleasedInterfacesTest {
         nodes.forEach(NodeInTest::close);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void redisCommandsRemain(Released release) throws IOException {
-        assertRemain(release.lines("commands.txt"), call("COMMAND", "LIST").texts());
+    @Test
+    void redisCommandsRemain() throws IOException {
+        assertRemain(Released.LAST.lines("commands.txt"), call("COMMAND", "LIST").texts());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void flagsRemain(Released release) throws IOException {
+    @Test
+    void flagsRemain() throws IOException {
         var helps = new TreeMap<String, String>();
-        for (var line : release.lines("flags.txt")) {
+        for (var line : Released.LAST.lines("flags.txt")) {
             var words = line.split(" ", 2);
             var help =
                     helps.computeIfAbsent(
@@ -97,9 +94,8 @@ class ReleasedInterfacesTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void statusFieldsRemain(Released release) throws IOException {
+    @Test
+    void statusFieldsRemain() throws IOException {
         call("SAVE"); // some fields appear only after a snapshot
         // Only `minidote serve` measures its process.
         nodes.getFirst()
@@ -110,23 +106,21 @@ class ReleasedInterfacesTest {
                         new MemoryUse(0, 0, 0, Runtime.getRuntime().maxMemory(), 0, 0),
                         false,
                         System.nanoTime());
-        var fields = release.lines("status-fields.txt");
+        var fields = Released.LAST.lines("status-fields.txt");
         await().atMost(SOON)
                 .untilAsserted(() ->
                         assertRemain(
                                 fields, paths(call("MINIDOTE.ADMIN", "status", "--json").text())));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
-    void httpRequestsKeepTheirParametersAndFields(Released release) throws IOException {
-        var released = paths(Files.readString(release.sample("openapi.json")));
+    @Test
+    void httpRequestsKeepTheirParametersAndFields() throws IOException {
+        var released = paths(Files.readString(Released.LAST.sample("openapi.json")));
         assertRemain(released, paths(get("/openapi.json")));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
-    void metricsKeepTheirTypesAndLabels(Released release) throws IOException {
+    @Test
+    void metricsKeepTheirTypesAndLabels() throws IOException {
         // Some metrics appear only after an update, an error or a snapshot, or with an index.
         call("SET", "key", "text");
         call("INCR", "key");
@@ -134,7 +128,7 @@ class ReleasedInterfacesTest {
         call("SAVE");
         get("/livez");
         // A name without a type is a metric that only a node in trouble has.
-        var released = release.lines("metrics.txt");
+        var released = Released.LAST.lines("metrics.txt");
         var typed = released.stream().filter(line -> line.contains(" ")).toList();
         await().atMost(SOON).untilAsserted(() -> assertRemain(typed, metrics()));
         assertThat(Files.readString(Path.of("../docs/monitoring.md")))
@@ -153,6 +147,7 @@ class ReleasedInterfacesTest {
                 (get("/metrics") + get("" + shards.httpPort(0, 0), "/metrics")).lines().toList()) {
             if (line.startsWith("# TYPE ")) {
                 metric = line.substring("# TYPE ".length());
+                metrics.add(metric); // a sample has no labels if its node had no value
             } else if (!line.startsWith("#")) {
                 var labels = LABEL.matcher(line).results().map(label -> label.group(1)).sorted();
                 metrics.add((metric + " " + String.join(",", labels.toList())).strip());

@@ -1,15 +1,13 @@
 package io.minidote.cli;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.local.FreePorts;
 import io.minidote.programs.Child;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +17,8 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Java programs that were written against a release still compile and run.
+/// Java programs that were written against the last release still compile and run.
 @Timeout(300)
 @Tag("slow")
 class ReleasedProgramsTest {
@@ -32,25 +28,22 @@ class ReleasedProgramsTest {
 
     @TempDir private Path folder;
 
-    @ParameterizedTest
-    @EnumSource
-    void classesCompiledAgainstTheReleaseRun(Released release) throws Exception {
-        assertOutput(release, release.sample("shop.jar"));
+    @Test
+    void classesCompiledAgainstTheReleaseRun() throws Exception {
+        assertOutput(Released.LAST.sample("shop.jar"));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void sourceCompilesAndRuns(Released release) throws Exception {
+    @Test
+    void sourceCompilesAndRuns() throws Exception {
         var classes = folder.resolve("classes");
-        var source = release.sample("Shop.java").toString();
+        var source = Released.LAST.sample("Shop.java").toString();
         tool("javac", List.of("-proc:none", "-d", classes.toString(), source));
-        assertOutput(release, classes);
+        assertOutput(classes);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void publicTypesAndMembersRemain(Released release) throws IOException {
-        var released = release.lines("api.txt");
+    @Test
+    void publicTypesAndMembersRemain() throws IOException {
+        var released = Released.LAST.lines("api.txt");
         var types = released.stream().filter(line -> !line.contains(":")).toList();
         var present = new TreeSet<String>();
         for (var type : TYPE.matcher(tool("javap", types)).results().toList()) {
@@ -62,27 +55,11 @@ class ReleasedProgramsTest {
         assertThat(released).filteredOn(line -> !present.contains(line)).isEmpty();
     }
 
-    private void assertOutput(Released release, Path classes) throws Exception {
-        var expected = release.lines("Shop.expected");
-        if (release.shopExits()) {
-            var path = classes + File.pathSeparator + System.getProperty("java.class.path");
-            // The output of a process includes its log.
-            assertThat(Child.java("-cp", path, "Shop").expect(0).lines())
-                    .containsSubsequence(expected);
-        } else {
-            assertThat(run(classes)).isEqualTo(expected);
-        }
-    }
-
-    private List<String> run(Path classes) throws Exception {
-        var out = new StringWriter();
-        var path = new URL[] {classes.toUri().toURL()};
-        try (var loader = new URLClassLoader(path, getClass().getClassLoader())) {
-            loader.loadClass("Shop")
-                    .getMethod("run", PrintWriter.class, Path.class, int.class)
-                    .invoke(null, new PrintWriter(out), folder, FreePorts.find(1).getFirst());
-        }
-        return out.toString().lines().toList();
+    private void assertOutput(Path classes) throws Exception {
+        var expected = Released.LAST.lines("Shop.expected");
+        var path = classes + File.pathSeparator + System.getProperty("java.class.path");
+        // The output of a process includes its log.
+        assertThat(Child.java("-cp", path, "Shop").expect(0).lines()).containsSubsequence(expected);
     }
 
     /// Runs a tool of the JDK on today's classes, and returns its output.

@@ -59,9 +59,9 @@ class SecretFilesTest {
         return Optional.of(save(name, mark + text.replace("\n", lineEnd), charset));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void encodingAndLineEndsChangeNothing(String charset) throws IOException {
+    @Test
+    void markAndLineEndsChangeNothing() throws IOException {
+        var charset = "UTF-8";
         for (var mark : List.of("", MARK)) {
             for (var end : List.of("", "\n", "\r\n", "\r")) {
                 var file = save("password", mark + PASSWORD + end, charset);
@@ -76,10 +76,10 @@ class SecretFilesTest {
 
     @Test
     void aNodeAndItsCommandsUseFilesOfWindows() throws IOException {
-        var password = save("password", MARK + PASSWORD + "\r\n", "UTF-16LE").toString();
+        var password = save("password", MARK + PASSWORD + "\r\n", "UTF-8").toString();
         var settings = new TreeMap<>(secrets.settings("a"));
         for (var name : List.of("node.pem", "node.key", "ca.pem")) {
-            savePem(name, MARK, "\r\n", "UTF-16LE");
+            savePem(name, MARK, "\r\n", "UTF-8");
         }
         settings.replaceAll((_, file) -> folder.resolve(Path.of(file).getFileName()).toString());
         settings.putAll(Map.of("node.name", "a", "redis.port", "0", "http.port", "off"));
@@ -109,6 +109,8 @@ class SecretFilesTest {
                 Map.of(
                         "pässword".getBytes(StandardCharsets.ISO_8859_1),
                         "save the file as UTF-8",
+                        (MARK + PASSWORD).getBytes(StandardCharsets.UTF_16LE),
+                        "as UTF-16 and binary files have",
                         "пароль\n".getBytes(StandardCharsets.UTF_16LE),
                         "save the file as UTF-8",
                         (MARK + "\r\n").getBytes(StandardCharsets.UTF_8),

@@ -55,7 +55,7 @@ class UpgradeUnderLoadTest {
     @Test
     void clusterIsUpgradedRolledBackUpgradedAndJoinedByAnEdge() throws Exception {
         Program.OPENSSL.require();
-        install(Released.LAST.requireJar().getParent().getParent());
+        install(Released.requireJar().getParent().getParent());
         var load = new FutureTask<>(this::write);
         Thread.ofPlatform().daemon().start(load);
         awaitWrites();

@@ -34,7 +34,7 @@ class UpgradingPageTest {
     void theLastReleaseIsUpgradedRolledBackAndUpgradedForGood() throws Exception {
         Program.OPENSSL.require();
         Program.REDIS_CLI.require();
-        install(Released.LAST.requireJar().getParent().getParent());
+        install(Released.requireJar().getParent().getParent());
         ask("RPUSH steps installed");
 
         assertThat(type("## Check and back up", 0)).contains("serves");

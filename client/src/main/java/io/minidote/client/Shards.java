@@ -11,6 +11,9 @@ public record Shards(List<Member> all) implements AutoCloseable {
 
     public static final String ONE_SHARD = "--one-shard";
 
+    public static final String TOO_OLD =
+            "the node runs 0.7 or earlier: use its own minidote command, or upgrade it first";
+
     /// @param target opens further connections to the same address
     public record Member(Target target, RespConnection connection, SlotOwner owner) {}
 
@@ -23,6 +26,7 @@ public record Shards(List<Member> all) implements AutoCloseable {
         var first = target.connect().inBytes();
         var shards = new Shards(new ArrayList<>());
         try {
+            refuseOld(first);
             var owners = owners(first);
             if (owners.stream().noneMatch(SlotOwner::isAsked)) {
                 throw new CommandFailed(
@@ -66,6 +70,7 @@ public record Shards(List<Member> all) implements AutoCloseable {
     private void add(Target target, SlotOwner owner, Duration patience) throws IOException {
         var connection = target.connect().inBytes();
         all.add(new Member(target, connection, owner));
+        refuseOld(connection);
         if (owners(connection).stream()
                 .noneMatch(own -> own.isAsked() && own.slots().equals(owner.slots()))) {
             throw new CommandFailed(
@@ -74,6 +79,14 @@ public record Shards(List<Member> all) implements AutoCloseable {
                             + owner.place());
         }
         connection.waiting(patience);
+    }
+
+    /// Refuses a node before the previous release, if the user may see its version.
+    private static void refuseOld(RespConnection connection) throws IOException {
+        if (connection.call("INFO", "server") instanceof Reply.Text(var info)
+                && InfoFields.of(info).text("minidote_version").matches("0\\.[1-7]\\..*")) {
+            throw new CommandFailed(ExitCode.FAILED, TOO_OLD);
+        }
     }
 
     /// Every user may send HELLO, so a user with few rights can't take one shard for the whole

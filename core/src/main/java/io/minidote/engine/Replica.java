@@ -530,7 +530,7 @@ public final class Replica {
             case Input.Rebuild request -> leaveHandler.rebuild(request, comparisonHandler.donors());
             case Input.ReportsFound(var reports) -> peerReports.stored.restore(reports);
             case Input.TimeFloorFound(var floor) -> timeHandler.floorFound(floor);
-            case Input.WantLevelHold() -> upgradeHandler.wantHold();
+            case Input.WantLevelHold(var holds) -> upgradeHandler.wantHold(holds);
             case Input.ChangeLevelHold(var id, var holds) ->
                     context.reply(
                             id,

@@ -30,8 +30,8 @@ final class UpgradeHandler {
     /// The level and the limit of the latest replicas that are about to join.
     private final SequencedMap<ReplicaId, PeerMessage.Accepts> accepting = new LinkedHashMap<>();
 
-    /// Whether the level must be held before this replica announces anything.
-    private boolean wantsHold;
+    /// Whether the level must be held or released before this replica announces anything.
+    private @Nullable Boolean wantedHold;
 
     /// The latest announcements to which this replica had nothing to add.
     private @Nullable Upgrade settled;
@@ -90,11 +90,14 @@ final class UpgradeHandler {
         accepting.remove(replica);
     }
 
-    void wantHold() {
+    void wantHold(boolean holds) {
         if (context.settings.isEdge()) {
-            context.note("the file hold-level has no effect at an edge: hold the level at a hub");
+            context.note(
+                    holds
+                            ? "the file hold-level has no effect at an edge: hold the level at a hub"
+                            : "release-level has no effect at an edge: release the level at a hub");
         } else {
-            wantsHold = true;
+            wantedHold = holds;
         }
     }
 
@@ -119,11 +122,13 @@ final class UpgradeHandler {
     /// Announces what this replica accepts, as soon as the members lack that. A wanted hold comes
     /// first, so every member that sees the announcement has the hold.
     void announce() {
-        if (wantsHold && hasJustFounded()) {
+        if (wantedHold != null && hasJustFounded()) {
             announceLevel(); // a new cluster has no earlier release to go back to
         }
-        wantsHold = wantsHold && !(context.may(Work.MAINTAIN) && changeHold(true).isEmpty());
-        if (!wantsHold) {
+        if (wantedHold != null && context.may(Work.MAINTAIN) && changeHold(wantedHold).isEmpty()) {
+            wantedHold = null;
+        }
+        if (wantedHold == null) {
             announceLevel();
         }
     }

@@ -168,8 +168,9 @@ public sealed interface Input {
     /// The reports of an earlier [Action.StoreReports]. Comes with the first step.
     record ReportsFound(NavigableMap<ReplicaId, Stability.Report> reports) implements Input {}
 
-    /// Holds the format level before this replica announces its release. Comes with the first step.
-    record WantLevelHold() implements Input {}
+    /// Holds the format level, or releases it, before this replica announces its release. Comes
+    /// with the first step.
+    record WantLevelHold(boolean holds) implements Input {}
 
     /// Holds the format level, or releases it. Answered with [Response.Inspected].
     record ChangeLevelHold(CallId id, boolean holds) implements Request {}

@@ -221,7 +221,8 @@ class LeavingTogetherTest extends RemovalScenario {
         start("ab");
         leave("a", 15);
         cluster.fate = message -> hasAnnounced("a") ? List.of() : List.of(message);
-        cluster.pass(20_000);
+        cluster.settle();
+        cluster.settle();
         assertThat(at("a").renew).isTrue();
         assertThat(refusal(at("a").answer("leave"))).contains("comes back as a new one");
         cluster.fate = List::of;

@@ -290,7 +290,7 @@ class UpgradeTest {
     }
 
     private static void upgradeWithHold(Cluster cluster, String name) {
-        cluster.machine(name).atStart = List.of(new Input.WantLevelHold());
+        cluster.machine(name).atStart = List.of(new Input.WantLevelHold(true));
         upgrade(cluster, name);
         cluster.machine(name).atStart = List.of();
     }

@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
-import io.minidote.crdt.StringValue;
+import java.util.HexFormat;
+import io.minidote.clock.CausalWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Head;
@@ -242,15 +243,18 @@ final class FoldTrial {
 
     private boolean hasFolded(View view) {
         return view.objects().get(Folds.KEY).exists()
-                && keys.stream().anyMatch(key -> isFolded(view.objects().get(key.key())));
+                && keys.stream().anyMatch(key -> isFolded(key.key(), view));
     }
 
-    private static boolean isFolded(Object state) {
-        return switch (state) {
-            case ResettableCounter counter -> counter.totals().hasFolded();
-            case StringValue string -> string.adjusted().totals().hasFolded();
-            default -> false;
-        };
+    /// The folded total is stored under the name of a replica that does not exist.
+    private static <S extends Crdt<S, O, E>, O, E> boolean isFolded(Key<S, O, E> key, View view) {
+        var state = new CausalWriter();
+        key.type().writeState(view.objects().get(key), state);
+        var name = new CausalWriter();
+        name.writeReplica(TotalsFold.RETIRED);
+        return HexFormat.of()
+                .formatHex(state.toArray())
+                .contains(HexFormat.of().formatHex(name.toArray()));
     }
 
     private static Effect<?, ?, ?> withoutFoldedName(Effect<?, ?, ?> effect) {

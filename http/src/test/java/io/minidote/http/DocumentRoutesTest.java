@@ -139,18 +139,12 @@ class DocumentRoutesTest {
     }
 
     @Test
-    void bodiesAreReadInEveryEncodingOfUnicode() {
-        for (var charset :
-                List.of(
-                        StandardCharsets.UTF_8,
-                        StandardCharsets.UTF_16LE,
-                        StandardCharsets.UTF_16BE,
-                        StandardCharsets.UTF_32LE)) {
-            for (var mark : List.of("", "\uFEFF")) {
-                var body = (mark + "{\"a\":\r\n\"é🛒\"}").getBytes(charset);
-                assertThat(text(web.send(0, "PUT", DOCUMENTS + "file", body)))
-                        .isEqualTo("{'a':'é🛒'}");
-            }
+    void bodiesAreReadInUtf8WithOrWithoutAMark() {
+        var wide = web.send(0, "PUT", DOCUMENTS + "file", "1".getBytes(StandardCharsets.UTF_16LE));
+        assertThat(wide.json().path("detail").asString()).contains("UTF-16", "as UTF-8");
+        for (var mark : List.of("", "\uFEFF")) {
+            var body = (mark + "{\"a\":\r\n\"é🛒\"}").getBytes(StandardCharsets.UTF_8);
+            assertThat(text(web.send(0, "PUT", DOCUMENTS + "file", body))).isEqualTo("{'a':'é🛒'}");
         }
         var latin =
                 web.send(

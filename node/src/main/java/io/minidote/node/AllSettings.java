@@ -134,6 +134,7 @@ interface AllSettings
                     LOG_FORMAT,
                     TEST_FAULTS,
                     NEW_REPLICA,
+                    RELEASE_LEVEL,
                     RESET_USERS,
                     FOUND);
 }

@@ -570,6 +570,7 @@ public final class Configuration {
                 get(Setting.NODE_NAME),
                 isEdge(),
                 get(Setting.FOUND),
+                get(Setting.RELEASE_LEVEL),
                 sync(),
                 get(Setting.LOG_SEGMENT_BYTES),
                 get(Setting.LIMIT_TRANSACTION),

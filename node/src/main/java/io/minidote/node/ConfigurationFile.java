@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.base.SavedText;
 import io.minidote.base.Excerpt;
 import io.minidote.node.Configuration.Chosen;
 import java.io.IOException;
@@ -38,16 +39,7 @@ final class ConfigurationFile {
             var line = first.position().line();
             throw new WrongConfiguration(
                     "%s:%d is not TOML: %s"
-                            .formatted(
-                                    path,
-                                    line,
-                                    text.lines()
-                                            .skip(line - 1)
-                                            .findFirst()
-                                            .flatMap(SettingsText::lookalike)
-                                            .orElseGet(() ->
-                                                    Excerpt.of(
-                                                            String.valueOf(first.getMessage())))));
+                            .formatted(path, line, Excerpt.of(String.valueOf(first.getMessage()))));
         }
         for (var key : toml.dottedKeySet()) {
             var position = toml.inputPositionOf(key);
@@ -85,7 +77,10 @@ final class ConfigurationFile {
 
     private static String read(Path path) throws IOException {
         try {
-            return SettingsText.read(path);
+            return SavedText.decode(Files.readAllBytes(path));
+        } catch (IllegalArgumentException wrong) {
+            throw new WrongConfiguration(
+                    "%s cannot be read: %s".formatted(path, wrong.getMessage()));
         } catch (AccessDeniedException denied) {
             throw new WrongConfiguration(
                     "%s cannot be read by user %s"

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// Asks the members for their health, and keeps their answers. For any thread.
 ///
 /// A question is a [Health] that is not healthy. It has no address, but may have words in that
-/// place, which earlier releases ignore.
+/// place.
 final class MemberHealth {
     /// The sender refuses writes, and is healthy otherwise.
     private static final String UNWRITABLE = "unwritable";
@@ -172,7 +172,6 @@ final class MemberHealth {
                 .min(Comparator.comparing(Healthy::name));
     }
 
-    /// A member of an earlier release answers also after `MINIDOTE.WRITES OFF`.
     private Stream<Healthy> writable() {
         return fresh().filter(member -> member.takesWrites() && !isReadOnly(member.name()));
     }

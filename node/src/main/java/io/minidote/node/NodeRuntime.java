@@ -109,7 +109,9 @@ final class NodeRuntime implements AutoCloseable {
         eviction.cover(Eviction.databases(configuration.get(Setting.DATABASES)));
         var options = configuration.runtime(eviction);
         memory = options.memory();
-        var first = Incarnation.recover(1, storage, options, LOG::info);
+        var first =
+                Incarnation.recover(
+                        1, storage, OwnedData.claim(storage, configuration), options, LOG::info);
         var members = first.replica().recoveredMembers();
         var refusal =
                 EdgeRules.refusal(configuration, storage.replica(), members)

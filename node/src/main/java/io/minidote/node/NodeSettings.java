@@ -115,6 +115,11 @@ interface NodeSettings {
     Setting<Boolean> TEST_FAULTS =
             Setting.switchedOff("test.faults", "allows MINIDOTE.ADMIN cut and heal, for tests");
 
+    Setting<Boolean> RELEASE_LEVEL =
+            Setting.switchedOff(
+                    "release-level",
+                    "ends a hold of the format level at this start, and so the way back to the earlier release");
+
     Setting<Boolean> NEW_REPLICA =
             Setting.switchedOff(
                     "new-replica",

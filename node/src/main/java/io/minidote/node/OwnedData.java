@@ -1,57 +1,119 @@
 package io.minidote.node;
 
-import static io.minidote.runtime.NodeLog.LOG;
-
+import io.minidote.base.Capability;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.Replica;
+import io.minidote.membership.Upgrade;
 import io.minidote.runtime.Incarnation;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.NodeStorage;
 import io.minidote.storage.SyncMode;
+import io.minidote.storage.UnusableDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
+import java.util.OptionalInt;
+import static io.minidote.runtime.NodeLog.LOG;
 
-/// Opens the data directory, and decides which replica its data belongs to.
-final class OwnedData {
+/// Decides which replica the data of a directory belongs to, and whether this release may write
+/// there. The directory stays as it is until its data has been read.
+final class OwnedData implements Incarnation.Claim {
 
-    private OwnedData() {}
+    private final DataDirectory directory;
+    private final Configuration configuration;
 
-    static NodeStorage open(Configuration configuration) throws IOException {
-        var directory =
-                DataDirectory.open(
-                        configuration.get(Setting.DATA_DIR),
-                        configuration.get(Setting.NODE_NAME),
-                        Incarnation.nonZero());
-        try {
-            identify(directory, configuration);
-            return directory;
-        } catch (IOException | RuntimeException failed) {
-            directory.close();
-            throw failed;
-        }
+    /// Why the last replica of this data must not continue with its id.
+    private final Optional<String> whyRenewed;
+
+    private final ReplicaId replica;
+
+    private OwnedData(DataDirectory directory, Configuration configuration) throws IOException {
+        this.directory = directory;
+        this.configuration = configuration;
+        whyRenewed = whyRenewed(directory, configuration);
+        replica =
+                whyRenewed.isPresent()
+                        ? new ReplicaId(directory.replica().name(), Incarnation.nonZero())
+                        : directory.replica();
     }
 
-    /// Decides whether the last replica of this data may continue with its id. If its log may lack
-    /// some of its events, it must not: it would use their dots again.
+    static NodeStorage open(Configuration configuration) throws IOException {
+        return DataDirectory.open(
+                configuration.get(Setting.DATA_DIR),
+                configuration.get(Setting.NODE_NAME),
+                Incarnation.nonZero());
+    }
+
+    static Incarnation.Claim claim(NodeStorage storage, Configuration configuration)
+            throws IOException {
+        if (!(storage instanceof DataDirectory directory)) {
+            return storage::replica;
+        }
+        // The flag has to count even if this start fails: the next one may lack it.
+        if (configuration.get(Setting.NEW_REPLICA)) {
+            renew(directory, Incarnation.nonZero(), "--new-replica says so");
+        }
+        return new OwnedData(directory, configuration);
+    }
+
+    /// If the log may lack some events of the last replica, that must not continue: it would use
+    /// their dots again.
     ///
     /// An edge must serve without a hub, which alone could admit a new replica. It can lose no
     /// event that a peer has heard of, and the identity check finds out whether its data is a copy.
-    private static void identify(DataDirectory directory, Configuration configuration)
+    private static Optional<String> whyRenewed(DataDirectory directory, Configuration configuration)
             throws IOException {
-        var why = Optional.<String>empty();
-        if (directory.state() == DataDirectory.State.MOVED && !configuration.isEdge()) {
-            why = Optional.of("the data directory was copied or moved here");
-        } else if (directory.mayHaveLost()) {
-            why =
-                    Optional.of(
-                            "it ran with a log.sync that may lose the end of the log, and did not"
-                                    + " stop cleanly; the machine or the disk may have failed");
-        } else if (configuration.get(Setting.NEW_REPLICA)) {
-            why = Optional.of("--new-replica says so");
+        if (configuration.get(Setting.NEW_REPLICA)) {
+            return Optional.empty();
         }
-        if (why.isPresent()) {
-            var before = directory.replica();
-            directory.renew(Incarnation.nonZero());
-            LOG.warn("{} goes on as a new replica, {}: {}", before, directory.replica(), why.get());
+        if (directory.state() == DataDirectory.State.MOVED && !configuration.isEdge()) {
+            return Optional.of("the data directory was copied or moved here");
+        }
+        return directory.mayHaveLost()
+                ? Optional.of(
+                        "it ran with a log.sync that may lose the end of the log, and did not"
+                                + " stop cleanly; the machine or the disk may have failed")
+                : Optional.empty();
+    }
+
+    private static void renew(DataDirectory directory, long incarnation, String why)
+            throws IOException {
+        var before = directory.replica();
+        directory.renew(incarnation);
+        LOG.warn("{} goes on as a new replica, {}: {}", before, directory.replica(), why);
+    }
+
+    @Override
+    public ReplicaId replica() {
+        return replica;
+    }
+
+    @Override
+    public void confirm(Replica recovered) throws IOException {
+        checkHold(Upgrade.of(recovered.recoveredMembers(), recovered.recovered()::get));
+        if (whyRenewed.isPresent()) {
+            renew(directory, replica.incarnation(), whyRenewed.get());
         }
         directory.mayLose(configuration.sync() != SyncMode.ALWAYS && !configuration.isEdge());
+    }
+
+    /// A hold promises a way back, which the first write of this release would close.
+    private void checkHold(Upgrade upgrade) throws IOException {
+        var folder = configuration.get(Setting.DATA_DIR);
+        var file = folder.resolve(DataDirectory.HOLD_FILE);
+        if (configuration.get(Setting.RELEASE_LEVEL)) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        var held =
+                Files.exists(file) && !upgrade.members().isEmpty()
+                        ? OptionalInt.of(upgrade.requiredToJoin())
+                        : upgrade.hold().level();
+        if (held.isPresent() && held.getAsInt() < Capability.OLDEST_LEVEL) {
+            throw new UnusableDirectory(
+                    folder,
+                    "holds the format level at %d, but this release writes level %d: upgrade to 0.8 first and release the level there, or give up the way back with --release-level"
+                            .formatted(held.getAsInt(), Capability.OLDEST_LEVEL));
+        }
     }
 }

@@ -28,7 +28,7 @@ public final class PasswordLine {
                     "user %s can't read it".formatted(System.getProperty("user.name")));
         }
         try (var in = Files.newInputStream(file)) {
-            // UTF-32 takes four bytes for each character, and for the mark.
+            // A character has up to four bytes.
             var text = SavedText.decode(in.readNBytes(4 * (LONGEST_PASSWORD + 2)));
             var line = text.lines().findFirst().orElse("");
             if (line.isEmpty()) {
@@ -39,11 +39,10 @@ public final class PasswordLine {
                         "its first line has more than %d characters; expected a password"
                                 .formatted(LONGEST_PASSWORD));
             }
-            if (line.contains("\uFFFD") || text.contains("\0")) {
-                throw new IOException("its first line is no text in UTF-8; save the file as UTF-8");
-            }
             warnOfSpace(file, line);
             return line;
+        } catch (IllegalArgumentException wrong) {
+            throw new IOException(wrong.getMessage(), wrong);
         }
     }
 

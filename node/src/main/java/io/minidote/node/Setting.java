@@ -117,7 +117,7 @@ public final class Setting<T> implements AllSettings {
 
     /// Whether it is said at one start and does not hold for the next, so no file may say it.
     boolean once() {
-        return this == NEW_REPLICA || this == RESET_USERS || this == FOUND;
+        return this == NEW_REPLICA || this == RELEASE_LEVEL || this == RESET_USERS || this == FOUND;
     }
 
     public String print(T value) {
@@ -141,8 +141,7 @@ public final class Setting<T> implements AllSettings {
                                     isSecret() ? NOT_SHOWN : Excerpt.of(text),
                                     source,
                                     kind.right(),
-                                    SettingsText.overlooked(text)
-                                            .or(() -> Misspelling.advice(text, kind.parse()))
+                                    Misspelling.advice(text, kind.parse())
                                             .or(() ->
                                                     Optional.ofNullable(detail)
                                                             .filter(_ -> wrong.getCause() == null))

@@ -123,7 +123,7 @@ final class FlightRecorder {
             case Input.Rebuild _ -> Entry.of("rebuild");
             case Input.TimeFloorFound(var floor) -> Entry.of("time floor found", floor);
             case Input.ReportsFound(var reports) -> Entry.of("reports found", reports.size());
-            case Input.WantLevelHold() -> Entry.of("want level hold");
+            case Input.WantLevelHold(var holds) -> Entry.of("want level hold", holds);
             case Input.ChangeLevelHold(_, var holds) -> Entry.of("level hold", holds);
             case Input.Verify _ -> Entry.of("verify");
             case Input.Compare(var settings) -> Entry.of("compare every", settings.every());

@@ -9,27 +9,22 @@ import io.minidote.storage.NodeStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// The file by which an operator holds the format level before a node starts in a new release. A
 /// setting can't do that, because the earlier release would refuse it after a rollback.
 final class HoldFile {
 
-    /// The file in each of its spellings, from the start that has found it until its deletion.
-    private final List<Path> found = new ArrayList<>();
+    /// The file, from the start that has found it until its deletion.
+    private Optional<Path> found = Optional.empty();
 
     /// The input for the first step of an incarnation, if the data directory has the file.
-    Optional<Input> find(NodeStorage storage) throws IOException {
-        found.clear();
-        if (storage.folder().isPresent()) {
-            try (var files = Files.list(storage.folder().get())) {
-                files.filter(it -> DataDirectory.isHold(it.getFileName().toString()))
-                        .forEach(found::add);
-            }
-        }
-        return found.isEmpty() ? Optional.empty() : Optional.of(new Input.WantLevelHold());
+    Optional<Input> find(NodeStorage storage) {
+        found =
+                storage.folder()
+                        .map(it -> it.resolve(DataDirectory.HOLD_FILE))
+                        .filter(Files::exists);
+        return found.map(_ -> new Input.WantLevelHold(true));
     }
 
     /// Deletes the file once the data has the hold. Otherwise a start would undo its release.
@@ -43,8 +38,8 @@ final class HoldFile {
                 "the format level is held at {}; '{}' ends the hold",
                 stored.level().getAsInt(),
                 LevelHold.RELEASE);
-        found.forEach(HoldFile::delete);
-        found.clear();
+        delete(found.get());
+        found = Optional.empty();
     }
 
     private static void delete(Path file) {

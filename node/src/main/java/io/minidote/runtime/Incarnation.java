@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.codec.SavedCodec;
 import io.minidote.engine.Replica;
 import io.minidote.memory.ProcessMemory;
@@ -54,15 +55,34 @@ public record Incarnation(
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final Duration QUIET = Duration.ofSeconds(2);
 
+    /// The replica that recovers some data, and the last word before that data is changed.
+    public interface Claim {
+        ReplicaId replica();
+
+        /// Called when all data has been read. An exception leaves the log as it was.
+        default void confirm(Replica recovered) throws IOException {}
+    }
+
+    /// The same as the replica that the storage names.
+    public static Incarnation recover(
+            int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
+            throws IOException {
+        return recover(number, storage, storage::replica, options, note);
+    }
+
     /// Begins where the newest snapshot and the log behind it end.
     ///
     /// @param note is told what an operator should know of
     /// @throws CorruptFile where what was once whole is damaged
     public static Incarnation recover(
-            int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
+            int number,
+            NodeStorage storage,
+            Claim claim,
+            RuntimeOptions options,
+            Consumer<String> note)
             throws IOException {
         try {
-            return read(number, storage, options, note);
+            return read(number, storage, claim, options, note);
         } catch (UncheckedIOException wrapped) {
             throw explain(Objects.requireNonNull(wrapped.getCause()), storage);
         } catch (IOException failed) {
@@ -71,7 +91,11 @@ public record Incarnation(
     }
 
     private static Incarnation read(
-            int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
+            int number,
+            NodeStorage storage,
+            Claim claim,
+            RuntimeOptions options,
+            Consumer<String> note)
             throws IOException {
         var snapshots = Snapshots.open(storage.snapshots());
         var layout = layout().within(ProcessMemory::fitsBeside);
@@ -85,7 +109,15 @@ public record Incarnation(
                                 },
                                 stored -> read(stored, layout, note))
                         .orElseGet(() -> SavedState.nothing(layout));
-        return from(saved, LostList.find(storage.log()), snapshots, number, storage, options, note);
+        return from(
+                saved,
+                LostList.find(storage.log()),
+                snapshots,
+                number,
+                storage,
+                claim,
+                options,
+                note);
     }
 
     /// Begins with the content of the newest snapshot, and the log behind it.
@@ -95,6 +127,7 @@ public record Incarnation(
             Snapshots snapshots,
             int number,
             NodeStorage storage,
+            Claim claim,
             RuntimeOptions options,
             Consumer<String> note)
             throws IOException {
@@ -106,7 +139,7 @@ public record Incarnation(
                 CompletableFuture.supplyAsync(() -> {
                     var replica =
                             new Replica(
-                                    storage.replica(),
+                                    claim.replica(),
                                     storage.setAside().isEmpty()
                                             ? settings
                                             : settings.afterStartingOver(),
@@ -121,7 +154,7 @@ public record Incarnation(
                         saved.appends(),
                         saved.view().clock(),
                         frame -> LogReplay.await(replay).accept(frame),
-                        () -> LogReplay.await(replay).await(),
+                        () -> confirm(claim, LogReplay.await(replay)),
                         new Notes("replaying the log", note));
         snapshots.deleteBefore(OperationLog.replayableFrom(storage.log()));
         return new Incarnation(
@@ -133,6 +166,15 @@ public record Incarnation(
                 TimeMarks.open(disk, log.appended()),
                 snapshots,
                 replay.join().bytes());
+    }
+
+    private static void confirm(Claim claim, LogReplay replay) {
+        replay.await();
+        try {
+            claim.confirm(replay.replica());
+        } catch (IOException refused) {
+            throw new UncheckedIOException(refused);
+        }
     }
 
     private static Layout layout() {

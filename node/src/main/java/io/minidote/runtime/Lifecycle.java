@@ -180,6 +180,7 @@ final class Lifecycle {
                         incarnation.snapshots(),
                         incarnation.number() + 1,
                         storage,
+                        storage::replica,
                         options,
                         LOG::info));
     }

@@ -20,6 +20,7 @@ import java.util.function.LongFunction;
 /// @param node `node.name`, which the threads carry
 /// @param isEdge `node.role`
 /// @param founds `found`
+/// @param releasesLevel `release-level`
 /// @param segmentBytes `log.segment.bytes`
 /// @param transactionBytes `limit.transaction`
 /// @param snapshotEvery `snapshot.every`
@@ -41,6 +42,7 @@ public record RuntimeOptions(
         String node,
         boolean isEdge,
         boolean founds,
+        boolean releasesLevel,
         SyncMode sync,
         long segmentBytes,
         long transactionBytes,

@@ -162,6 +162,9 @@ final class Turns {
         ReportsWriter.findTimeFloor(node.storage.log()).ifPresent(found::add);
         archived.addFirst(found);
         holdFile.find(node.storage).ifPresent(found::add);
+        if (node.options.releasesLevel() && node.incarnation().number() == 1) {
+            found.add(new Input.WantLevelHold(false));
+        }
         node.transfers.find().ifPresent(found::add);
         var options = node.options;
         return new Start(

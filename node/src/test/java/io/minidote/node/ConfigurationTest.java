@@ -467,38 +467,31 @@ class ConfigurationTest {
     }
 
     @Test
-    void aFileIsReadHoweverEditorsSaveIt() throws IOException {
-        for (var charset :
-                List.of(
-                        StandardCharsets.UTF_8,
-                        StandardCharsets.UTF_16LE,
-                        StandardCharsets.UTF_16BE)) {
-            for (var mark : List.of("", "\uFEFF")) {
-                for (var end : List.of("\n", "\r\n", "\r")) {
-                    var text = mark + TEXT.replace("\n", end);
-                    var configuration = saved(text.getBytes(charset));
-                    assertThat(configuration.get(Setting.REDIS_PORT)).isEqualTo(6390);
-                    assertThat(configuration.get(Setting.REDIS_HOST)).isEqualTo("::1");
-                }
+    void aFileMayHaveAMarkAndTheLineEndsOfWindows() throws IOException {
+        for (var mark : List.of("", "\uFEFF")) {
+            for (var end : List.of("\n", "\r\n")) {
+                var configuration = saved((mark + TEXT.replace("\n", end)).getBytes(UTF_8));
+                assertThat(configuration.get(Setting.REDIS_PORT)).isEqualTo(6390);
+                assertThat(configuration.get(Setting.REDIS_HOST)).isEqualTo("::1");
             }
         }
-        assertThatThrownBy(() -> saved(TEXT.getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageEndingWith(
-                        "saved.toml:2 has a byte that is no UTF-8 (0xFC): save the file as UTF-8");
     }
 
     @Test
-    void charactersThatLookLikeOthersAreNamed() {
+    void aFileThatCannotBeReadIsNamedWithTheCause() {
+        assertThatThrownBy(() -> saved(TEXT.getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageEndingWith(
+                        "saved.toml cannot be read: line 2 has a byte that is no UTF-8 (0xFC); save the file as UTF-8");
+        for (var charset : List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
+            assertThatThrownBy(() -> saved(TEXT.getBytes(charset)))
+                    .hasMessageContainingAll("saved.toml", "UTF-16", "save the file as UTF-8");
+        }
+        assertThatThrownBy(() -> saved("# one\rredis.port = 1\r".getBytes(UTF_8)))
+                .hasMessageContainingAll("saved.toml:1 is not TOML", "\\r");
         assertThatThrownBy(() -> saved("redis.host = \u201C::1\u201D\n".getBytes(UTF_8)))
-                .hasMessageEndingWith(
-                        "saved.toml:1 is not TOML: column 14 has a left double quotation mark"
-                                + " (U+201C); type \" instead");
+                .hasMessageContainingAll("saved.toml:1 is not TOML", "\\u201c");
         assertThatThrownBy(() -> saved("# one\nredis.port\u00A0= 1\n".getBytes(UTF_8)))
-                .hasMessageEndingWith(
-                        "saved.toml:2 is not TOML: column 11 has a no-break space (U+00A0); type a"
-                                + " space instead");
-        assertThatThrownBy(() -> saved("limit.bulk = \"8\u00A0MB\"\n".getBytes(UTF_8)))
-                .hasMessageEndingWith(": character 2 is a no-break space (U+00A0)");
+                .hasMessageContainingAll("saved.toml:2 is not TOML", "\\u00a0");
     }
 
     @Test

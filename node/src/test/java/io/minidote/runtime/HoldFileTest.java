@@ -15,8 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class HoldFileTest {
@@ -37,11 +35,9 @@ class HoldFileTest {
         return answer.join().toString();
     }
 
-    /// A file that is overlooked would close the way back for good.
-    @ParameterizedTest
-    @ValueSource(strings = {"hold-level", "Hold_Level.txt", "hold-level\r"})
-    void eachSpellingHoldsTheLevelUntilItIsReleased(String name) throws Exception {
-        var file = Files.writeString(folder.resolve(name), "no");
+    @Test
+    void theFileHoldsTheLevelUntilItIsReleased() throws Exception {
+        var file = Files.writeString(folder.resolve("hold-level"), "no");
         try (var db = open()) {
             await().atMost(PATIENCE).until(() -> Files.notExists(file));
             assertThat(ask(db, "status", "--json")).contains("\"held\":true");
@@ -53,11 +49,19 @@ class HoldFileTest {
     }
 
     @Test
-    void noSpellingIsLeftToUndoARelease() throws Exception {
-        var one = Files.createFile(folder.resolve("hold-level"));
-        var other = Files.createFile(folder.resolve("holdlevel"));
-        try (var _ = open()) {
-            await().atMost(PATIENCE).until(() -> Files.notExists(one) && Files.notExists(other));
+    void theFlagEndsAStoredHoldAndOneByFile() throws Exception {
+        try (var db = open()) {
+            ask(db, "hold-level");
         }
+        var file = Files.createFile(folder.resolve("hold-level"));
+        var releasing =
+                Configuration.defaults()
+                        .with(Setting.DATA_DIR, folder)
+                        .with(Setting.RELEASE_LEVEL, true);
+        try (var db = Minidote.open(releasing)) {
+            await().atMost(PATIENCE)
+                    .until(() -> ask(db, "status", "--json").contains("\"held\":false"));
+        }
+        assertThat(file).doesNotExist();
     }
 }

@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /// The data directory of one node, locked by this process: its identity, its log, its snapshots,
 /// and the archived data of earlier replicas.
@@ -31,9 +30,8 @@ public final class DataDirectory implements NodeStorage {
         MOVED
     }
 
-    /// The file `hold-level`, also as people mistype it, or as editors and scripts with CRLF name
-    /// it.
-    private static final Pattern HOLD = Pattern.compile("(?i)[.]?hold[-_. ]?level([.]txt)?\\s*");
+    /// The file by which an operator holds the format level.
+    public static final String HOLD_FILE = "hold-level";
 
     private final Path folder;
     private final UnsyncedMark unsynced;
@@ -98,11 +96,6 @@ public final class DataDirectory implements NodeStorage {
         }
     }
 
-    /// Whether an operator holds the format level by a file with this name.
-    public static boolean isHold(String name) {
-        return HOLD.matcher(name).matches();
-    }
-
     /// Whether a node is running on the directory. Changes nothing.
     public static boolean isInUse(Path folder) throws IOException {
         return DirectoryLock.isTaken(folder);
@@ -130,7 +123,7 @@ public final class DataDirectory implements NodeStorage {
         }
         names.remove(DirectoryLock.FILE);
         names.remove(Succession.NEW_IDENTITY);
-        names.removeIf(DataDirectory::isHold);
+        names.remove(HOLD_FILE);
         names.remove("lost+found");
         if (!names.isEmpty()) {
             throw new UnusableDirectory(

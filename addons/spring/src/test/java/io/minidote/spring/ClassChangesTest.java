@@ -67,18 +67,17 @@ class ClassChangesTest {
                 Bytes.of(
                         "{\"value\":{\"@class\":\"io.minidote.spring.PlainV1\",\"name\":\"tea\"}}");
         Programs.inMemory()
-                .run(context ->
-                        assertThat(
-                                        StoredValues.of(context, () -> 6)
-                                                .decodeCached(stored, "a value"))
-                                .isPresent());
+                .run(context -> {
+                    StoredKeys.acceptUnsigned(context);
+                    assertThat(StoredValues.of(context).decodeCached(stored, "a value"))
+                            .isPresent();
+                });
         Programs.inMemory()
                 .withClassLoader(new Reloading(PlainV1.class, "V2").loader())
-                .run(context ->
-                        assertThat(
-                                        StoredValues.of(context, () -> 6)
-                                                .decodeCached(stored, "a value"))
-                                .isEmpty());
+                .run(context -> {
+                    StoredKeys.acceptUnsigned(context);
+                    assertThat(StoredValues.of(context).decodeCached(stored, "a value")).isEmpty();
+                });
     }
 
     /// DevTools loads the program's classes again, but the threads of the common pool have the

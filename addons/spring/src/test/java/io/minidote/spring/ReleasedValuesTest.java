@@ -1,5 +1,6 @@
 package io.minidote.spring;
 
+import java.util.Base64;
 import static io.minidote.spring.Sessions.LOGIN;
 import static io.minidote.spring.Sessions.change;
 import static io.minidote.spring.Sessions.find;
@@ -93,29 +94,23 @@ class ReleasedValuesTest {
                 });
     }
 
-    /// Release 0.7.0 has the format level 6, and ignores the further property.
+    /// Release 0.8 stored such values during its upgrade. The signed form counts if its key is
+    /// here.
     @Test
-    void valuesAlsoHaveTheEarlierFormUntilTheUpgradeEnds() throws IOException {
-        var lines = lines("jackson3");
+    void valuesInBothFormsStillOpen() throws IOException {
+        var unsigned = lines("jackson3").getFirst();
         program.withPropertyValues("minidote.in-memory=true")
                 .run(context -> {
-                    var values = StoredValues.of(context, () -> 6);
-                    for (var i = 0; i < SAMPLES.size(); i++) {
-                        var stored = values.encode(SAMPLES.get(i));
-                        assertThat(stored.text().replaceFirst("\"signed\":\"[^\"]+\",", ""))
-                                .isNotEqualTo(stored.text())
-                                .isEqualTo(lines.get(i));
-                    }
-                    var exact = List.of(Optional.of(1L));
-                    assertThat(values.decode(values.encode(exact), "a value")).contains(exact);
-                    var withoutKey = values.encode(SAMPLES.getFirst());
+                    var values = StoredValues.of(context, () -> 7);
+                    var signed = Base64.getEncoder().encodeToString(values.encode("tea").toArray());
+                    var both = Bytes.of("{\"signed\":\"" + signed + "\"," + unsigned.substring(1));
+                    assertThat(values.decode(both, "a value")).contains("tea");
                     Programs.inMemory()
-                            .run(restored ->
-                                    assertThat(
-                                                    StoredValues.of(restored, () -> 6)
-                                                            .decode(withoutKey, "a value"))
-                                            .contains(SAMPLES.getFirst()));
-                    assertThat(StoredValues.of(context).encode("tea").text()).doesNotStartWith("{");
+                            .run(restored -> {
+                                StoredKeys.acceptUnsigned(restored);
+                                assertThat(StoredValues.of(restored).decode(both, "a value"))
+                                        .contains(SAMPLES.getFirst());
+                            });
                 });
     }
 

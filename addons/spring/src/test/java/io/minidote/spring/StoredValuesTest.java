@@ -279,16 +279,16 @@ class StoredValuesTest {
     void unsignedJsonMayNameFurtherPackages() {
         var json = Bytes.of("{\"value\":[\"java.util.concurrent.atomic.AtomicLong\",1]}");
         Programs.inMemory()
-                .run(context ->
-                        assertThat(StoredValues.of(context, () -> 6).decode(json, "a value"))
-                                .isEmpty());
+                .run(context -> {
+                    StoredKeys.acceptUnsigned(context);
+                    assertThat(StoredValues.of(context).decode(json, "a value")).isEmpty();
+                });
         Programs.inMemory("minidote.trusted-packages[0]=java.util.concurrent.atomic")
-                .run(context ->
-                        assertThat(
-                                        StoredValues.of(context, () -> 6)
-                                                .decode(json, "a value")
-                                                .orElseThrow())
-                                .hasToString("1"));
+                .run(context -> {
+                    StoredKeys.acceptUnsigned(context);
+                    assertThat(StoredValues.of(context).decode(json, "a value").orElseThrow())
+                            .hasToString("1");
+                });
     }
 
     record Sorted(Set<String> names) {}

@@ -93,19 +93,16 @@ class JsonCommandsTest extends OneDoor {
     }
 
     @Test
-    void aFileIsTakenInTheEncodingsOfEditors() throws IOException {
+    void aFileIsTakenInUtf8WithOrWithoutAMark() throws IOException {
         var text = "{\r\n\t\"a\": \"é🛒\"\r\n}\r\n";
-        for (var charset :
-                List.of(
-                        StandardCharsets.UTF_8,
-                        StandardCharsets.UTF_16LE,
-                        StandardCharsets.UTF_16BE)) {
-            for (var mark : List.of("", "\uFEFF")) {
-                var file = Bytes.owning((mark + text).getBytes(charset));
-                assertThat(a.ask(Bytes.of("JSON.SET"), Bytes.of("k"), Bytes.of("$"), file))
-                        .isEqualTo("+OK");
-                check(a, "JSON.RESP k .a; DEL k", "é🛒; :1");
-            }
+        var wide = Bytes.owning(text.getBytes(StandardCharsets.UTF_16));
+        assertThat(a.ask(Bytes.of("JSON.SET"), Bytes.of("k"), Bytes.of("$"), wide))
+                .contains("UTF-16", "as UTF-8");
+        for (var mark : List.of("", "\uFEFF")) {
+            var file = Bytes.owning((mark + text).getBytes(StandardCharsets.UTF_8));
+            assertThat(a.ask(Bytes.of("JSON.SET"), Bytes.of("k"), Bytes.of("$"), file))
+                    .isEqualTo("+OK");
+            check(a, "JSON.RESP k .a; DEL k", "é🛒; :1");
         }
         var latin = Bytes.owning("\"é\"".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(a.ask(Bytes.of("JSON.SET"), Bytes.of("k"), Bytes.of("$"), latin))

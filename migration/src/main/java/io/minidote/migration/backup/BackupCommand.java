@@ -182,7 +182,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    /// A number of the reply to PROGRESS; -1 from an earlier release.
+    /// A number of the reply to PROGRESS; -1 if it is refused.
     private static long progress(RespConnection connection, int index) throws IOException {
         var reply = connection.call("MINIDOTE.EXPORT", "PROGRESS");
         return reply instanceof Reply.Failure ? -1 : reply.many().get(index).number();
@@ -225,9 +225,6 @@ public final class BackupCommand implements Callable<Integer> {
             throws IOException {
         var connection = shard.connection();
         var begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN", "PARTS");
-        if (begun.failsWith("ERR wrong number of arguments")) { // from an earlier release
-            begun = call(connection, moment, "MINIDOTE.EXPORT", "BEGIN");
-        }
         var head = begun.orFail().many();
         return new ShardView(shard, head.get(0).text(), progress(connection, 1));
     }

@@ -7,15 +7,10 @@ import io.minidote.client.Shards;
 import io.minidote.strong.Rules;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// The patterns of strong keys in a backup. A restore adds them at every shard, and removes none.
 final class BackupPatterns {
@@ -24,7 +19,6 @@ final class BackupPatterns {
     static final String BUCKET = "minidote:strong";
 
     private static final String ADMIN = "MINIDOTE.ADMIN";
-    private static final String[] LIST = {ADMIN, "strong", "list", "--json"};
 
     /// Its texts have one character for each byte.
     private record Pattern(String database, String text) {
@@ -41,14 +35,7 @@ final class BackupPatterns {
         var all = new BackupPatterns();
         var each = new ArrayList<Set<Pattern>>();
         for (var shard : shards.all()) {
-            var found = ask(shard.connection());
-            if (found.isEmpty()) {
-                err.println(
-                        "the backup lacks any patterns of strong keys: an earlier release shows them only to a user with the right to "
-                                + ADMIN
-                                + shard.owner().place());
-            }
-            found.ifPresent(each::add);
+            each.add(ask(shard.connection()));
         }
         each.forEach(all.patterns::addAll);
         for (var pattern : all.patterns) {
@@ -59,35 +46,23 @@ final class BackupPatterns {
         return all;
     }
 
-    /// Empty if the user may not see them.
-    private static Optional<Set<Pattern>> ask(RespConnection connection) throws IOException {
-        var found = new LinkedHashSet<Pattern>();
-        if (connection.call("MINIDOTE.EXPORT", "PATTERNS") instanceof Reply.Many(var words)) {
-            for (var i = 0; i < words.size(); i += 2) {
-                found.add(new Pattern(words.get(i).text(), words.get(i + 1).text()));
-            }
-            return Optional.of(found);
-        }
-        var list = connection.call(LIST); // for an earlier release
-        if (list instanceof Reply.Failure(var error)) {
-            return error.contains("no administration word") ? Optional.of(found) : Optional.empty();
-        }
-        var json = list.text().getBytes(StandardCharsets.ISO_8859_1);
-        try (var in = new JsonFactory().createParser(ObjectReadContext.empty(), json)) {
-            var database = "";
-            for (var token = in.nextToken(); token != null; token = in.nextToken()) {
-                if (token == JsonToken.VALUE_STRING && "database".equals(in.currentName())) {
-                    database = inBytes(in.getString());
-                } else if (token == JsonToken.VALUE_STRING && "pattern".equals(in.currentName())) {
-                    found.add(new Pattern(database, inBytes(in.getString())));
-                }
-            }
-        }
-        return Optional.of(found);
+    private static Set<Pattern> ask(RespConnection connection) throws IOException {
+        return parse(connection.call("MINIDOTE.EXPORT", "PATTERNS").orFail().many());
     }
 
-    private static String inBytes(String text) {
-        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    /// Empty for a user that may only restore.
+    private static Set<Pattern> visible(RespConnection connection) throws IOException {
+        return connection.call("MINIDOTE.EXPORT", "PATTERNS") instanceof Reply.Many(var words)
+                ? parse(words)
+                : Set.of();
+    }
+
+    private static Set<Pattern> parse(List<Reply> words) {
+        var found = new LinkedHashSet<Pattern>();
+        for (var i = 0; i < words.size(); i += 2) {
+            found.add(new Pattern(words.get(i).text(), words.get(i + 1).text()));
+        }
+        return found;
     }
 
     void write(BackupFile.Writer backup) throws IOException {
@@ -111,12 +86,13 @@ final class BackupPatterns {
         if (patterns.isEmpty()) {
             return;
         }
-        var present = ask(connection).orElse(Set.of());
+        var present = visible(connection);
         var lacking = patterns.stream().filter(each -> !present.contains(each)).toList();
         if (lacking.isEmpty()) {
             return;
         }
-        if (connection.call(LIST) instanceof Reply.Failure(var error)) {
+        if (connection.call(ADMIN, "strong", "list", "--json")
+                instanceof Reply.Failure(var error)) {
             throw BackupFile.refused("its patterns of strong keys need " + ADMIN + ": " + error);
         }
         if (present.size() + lacking.size() > Rules.MOST) {
@@ -146,7 +122,7 @@ final class BackupPatterns {
             return List.of();
         }
         var connection = shard.connection();
-        var present = ask(connection).orElse(Set.of());
+        var present = visible(connection);
         var lacking = patterns.stream().filter(each -> !present.contains(each)).toList();
         for (var pattern : lacking) {
             var _ = add(connection, pattern, "0ms"); // so that all are confirmed together
@@ -165,11 +141,6 @@ final class BackupPatterns {
             throws IOException {
         var words = new ArrayList<>(List.of(ADMIN, "strong", "add", pattern.text()));
         words.addAll(List.of("--database", pattern.database(), "--timeout", timeout, "--literal"));
-        var reply = connection.call(words);
-        if (reply.failsWith("ERR strong takes")) { // an earlier release reads all text literally
-            words.removeLast();
-            return connection.call(words);
-        }
-        return reply;
+        return connection.call(words);
     }
 }

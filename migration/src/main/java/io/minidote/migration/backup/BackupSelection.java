@@ -29,8 +29,7 @@ final class BackupSelection {
         if (Slots.divide(Latin1.bytes(entry.bucket()))) {
             return true;
         }
-        // Only the window of a rate limit has a slot here. Earlier releases restore it at all
-        // shards.
+        // Only the window of a rate limit has a slot here.
         var slot = entry.name().slot();
         if (slot != Slots.NONE) {
             return shard.owns(slot);

@@ -28,10 +28,6 @@ record RestoreFlush(
         }
         checkQuorum();
         var reachable = checkRoom(size);
-        if (!askCapacity(connection).isUpgraded()) {
-            throw BackupFile.refused(
-                    "a member has not been upgraded yet, or the format level is held: see minidote status");
-        }
         checkRight("MINIDOTE.EXPORT", "NEXT");
         forEachPresent(entries -> {
             for (var entry : entries) {
@@ -59,10 +55,7 @@ record RestoreFlush(
     static Capacity askCapacity(RespConnection connection) throws IOException {
         var reply = connection.call(Capacity.REQUEST);
         if (reply instanceof Reply.Failure(var error)) {
-            throw BackupFile.refused(
-                    reply.failsWith("ERR ")
-                            ? "the node runs an earlier release; ask an upgraded node, or use the program of that release"
-                            : error);
+            throw BackupFile.refused(error);
         }
         return Capacity.of(reply);
     }
@@ -77,7 +70,7 @@ record RestoreFlush(
         for (var member : Room.ofMembers(connection)) {
             if (member.memory() == Room.UNKNOWN) {
                 throw BackupFile.refused(
-                        "%s does not tell how much data it can hold; does it run an earlier release?"
+                        "%s does not tell how much data it can hold; is it serving?"
                                 .formatted(member.node()));
             }
             checkRoom(size, member);

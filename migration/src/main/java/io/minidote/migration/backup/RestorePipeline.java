@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /// Sends the requests of a restore ahead of their replies, and repeats those that can still
@@ -29,13 +28,6 @@ final class RestorePipeline {
     private static final int STEPS = 1 << 20;
 
     private static final long STEP_BYTES = 8 << 20;
-
-    /// The messages of earlier releases, which have no codes, begin with these words.
-    private static final Map<RefusalCode, List<String>> EARLIER =
-            Map.of(
-                    RefusalCode.TOOLARGE,
-                            List.of("the transaction takes", "a transaction has at most"),
-                    RefusalCode.NORIGHTS, List.of("lowering the counter_b needs rights"));
 
     private record Sent(BackupFile.Name name, List<String> words, boolean replaces) {}
 
@@ -167,12 +159,7 @@ final class RestorePipeline {
     /// Portions fit a transaction. So the cause is the reset of the old content, which names each
     /// field.
     private boolean isTooLarge(String why) {
-        return limits.isUpgraded() && has(why, RefusalCode.TOOLARGE);
-    }
-
-    static boolean has(String why, RefusalCode code) {
-        return code.marks(why)
-                || EARLIER.getOrDefault(code, List.of()).stream().anyMatch(why::startsWith);
+        return !limits.equals(Capacity.UNKNOWN) && RefusalCode.TOOLARGE.marks(why);
     }
 
     private void emptyInSteps(BackupFile.Name name) throws IOException {
@@ -192,7 +179,7 @@ final class RestorePipeline {
                     when error.startsWith("ERR ") || isPatient && Overload.marks(error) -> {
                 var why = error.replaceFirst("^ERR ", "");
                 var refused = new Refused(request, why, Overload.marks(error));
-                if (has(why, RefusalCode.NORIGHTS)
+                if (RefusalCode.NORIGHTS.marks(why)
                         || isTooLarge(why) && request.replaces()
                         || refused.isOverload()
                                 && isPatient

@@ -346,10 +346,6 @@ final class Comparison implements AutoCloseable {
                                             Overload.PATIENCE,
                                             text -> loader.progress.note("%s", text),
                                             () -> node.call(words)));
-            if (reply.failsWith("ERR unknown subcommand")) { // from an earlier release
-                differing.addAll(keys);
-                continue;
-            }
             var numbers = reply.orFail().many().iterator();
             for (var name : keys) {
                 var here = new Value(numbers.next().number(), numbers.next().number());

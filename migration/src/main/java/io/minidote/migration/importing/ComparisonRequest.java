@@ -21,11 +21,6 @@ final class ComparisonRequest {
     /// Returns when the importer has copied the different keys again.
     static void run(List<TargetNode> nodes, long sample, Duration patience, Progress progress)
             throws InterruptedException {
-        if (!nodes.stream().allMatch(TargetNode::hasNotes)) {
-            progress.note(
-                    "warning: the keys are not compared, because a node runs an earlier release");
-            return;
-        }
         var wait = Collections.max(List.of(patience, LEAST_PATIENCE));
         var keys = sample;
         for (var node : nodes) {

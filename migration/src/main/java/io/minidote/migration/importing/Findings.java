@@ -89,7 +89,6 @@ final class Findings {
                 new ComparisonReport(request, state, beat++, compared, differing, lines).text());
     }
 
-    /// A node of an earlier release has no notes.
     private String note(String... words) {
         var all = Stream.concat(Stream.of(TargetNode.INGEST, "NOTE"), Stream.of(words)).toList();
         return load.ask(0, node -> node.call(all)) instanceof Reply.Text(var text) ? text : "";

@@ -184,11 +184,9 @@ final class Loader extends Destination {
                             before,
                             all ? 0 : item.database(),
                             all ? Long.MAX_VALUE : item.database() + 1));
-        } else if (capacity.takesDividedDocuments()) {
+        } else {
             DocumentDivider.divide(
                     item, capacity.sizes(), part -> addTogether(List.of(part), before, before));
-        } else {
-            addTogether(List.of(item), before, before);
         }
     }
 

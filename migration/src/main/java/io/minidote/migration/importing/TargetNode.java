@@ -90,12 +90,6 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
         return new State(state.get(0).text(), state.get(1).number(), state.get(2).text());
     }
 
-    /// False for a node of an earlier release, which can't compare keys either.
-    boolean hasNotes() {
-        return !ask(node -> node.call(INGEST, "NOTE", Ingest.Note.FORMER.name()))
-                .failsWith("ERR unknown subcommand");
-    }
-
     String note(Ingest.Note note) {
         return call(INGEST, "NOTE", note.name()).text();
     }

@@ -12,26 +12,18 @@ import java.util.List;
 ///
 /// @param word maximum bytes of one argument
 /// @param transaction maximum bytes of the data in one request
-/// @param isUpgraded whether every member accepts all types and winning deletions
 /// @param mayEverything whether the user has every right
-/// @param takesDividedDocuments false for a node of an earlier release
-public record Capacity(
-        int word,
-        long transaction,
-        boolean isUpgraded,
-        boolean mayEverything,
-        boolean takesDividedDocuments) {
+public record Capacity(int word, long transaction, boolean mayEverything) {
 
     /// The request for them.
     public static final List<String> REQUEST = List.of("MINIDOTE.EXPORT", "LIMITS");
 
     /// The default settings.
     public static final Capacity USUAL =
-            new Capacity(Limits.DEFAULT.bulk(), Limits.DEFAULT.query(), true, true, true);
+            new Capacity(Limits.DEFAULT.bulk(), Limits.DEFAULT.query(), true);
 
-    /// For a node of an earlier release, or a user that may only restore. Data is sent as it is.
-    public static final Capacity UNKNOWN =
-            new Capacity(Integer.MAX_VALUE, Long.MAX_VALUE, false, false, false);
+    /// For a user that may only restore. Data is sent as it is.
+    public static final Capacity UNKNOWN = new Capacity(Integer.MAX_VALUE, Long.MAX_VALUE, false);
 
     /// Reads the reply to [#REQUEST].
     public static Capacity of(Reply reply) {
@@ -39,12 +31,7 @@ public record Capacity(
             return UNKNOWN;
         }
         var numbers = reply.many().stream().mapToLong(Reply::number).toArray();
-        return new Capacity(
-                (int) Math.min(numbers[0], numbers[1]),
-                numbers[1],
-                numbers[2] == 1,
-                numbers[3] == 1,
-                numbers.length > 4 && numbers[4] > RdbValue.Kind.ELEMENTS.ordinal());
+        return new Capacity((int) Math.min(numbers[0], numbers[1]), numbers[1], numbers[3] == 1);
     }
 
     /// The limits that both nodes keep.
@@ -52,9 +39,7 @@ public record Capacity(
         return new Capacity(
                 Math.min(word, other.word),
                 Math.min(transaction, other.transaction),
-                isUpgraded && other.isUpgraded,
-                mayEverything && other.mayEverything,
-                takesDividedDocuments && other.takesDividedDocuments);
+                mayEverything && other.mayEverything);
     }
 
     /// The weight of a usual transaction. The node passes over its keys several times, so they must

@@ -115,7 +115,7 @@ final class Member implements AutoCloseable {
         if (error.startsWith("ERR unknown command")) {
             return new Stopped(
                     Cause.EARLIER_RELEASE,
-                    this + " runs an earlier release: upgrade all its members first");
+                    this + " knows no moves: it is no node of release 0.8 or later");
         }
         var cause =
                 switch (error.split(" ", 2)[0]) {

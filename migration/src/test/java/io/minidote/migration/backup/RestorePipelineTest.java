@@ -1,6 +1,5 @@
 package io.minidote.migration.backup;
 
-import static io.minidote.migration.backup.RestorePipeline.has;
 import static io.minidote.migration.load.ScriptedServer.BUSY;
 import static io.minidote.migration.load.ScriptedServer.NO_HEAP;
 import static io.minidote.replica.RefusalCode.NORIGHTS;
@@ -19,19 +18,10 @@ class RestorePipelineTest {
 
     @Test
     void aCodeCountsWithAnyWords() {
-        assertThat(has("other words (TOOLARGE)", TOOLARGE)).isTrue();
-        assertThat(has("other words (NORIGHTS)", NORIGHTS)).isTrue();
-        assertThat(has("other words (NORIGHTS)", TOOLARGE)).isFalse();
-        assertThat(has("the key (TOOLARGE) is damaged", TOOLARGE)).isFalse();
-    }
-
-    @Test
-    void theWordsOfEarlierReleasesCount() {
-        assertThat(has("the transaction takes 9 bytes, but limit.transaction is 8", TOOLARGE))
-                .isTrue();
-        assertThat(has("a transaction has at most 9 changes", TOOLARGE)).isTrue();
-        assertThat(has("lowering the counter_b needs rights of other replicas: 3", NORIGHTS))
-                .isTrue();
+        assertThat(TOOLARGE.marks("other words (TOOLARGE)")).isTrue();
+        assertThat(NORIGHTS.marks("other words (NORIGHTS)")).isTrue();
+        assertThat(TOOLARGE.marks("other words (NORIGHTS)")).isFalse();
+        assertThat(TOOLARGE.marks("the key (TOOLARGE) is damaged")).isFalse();
     }
 
     @ParameterizedTest

@@ -5,7 +5,6 @@ import io.minidote.base.Decoded;
 import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
-import io.minidote.link.Priority;
 import io.minidote.link.tls.CertifiedNode;
 import java.io.DataInput;
 import java.io.IOException;
@@ -70,8 +69,11 @@ final class Inbound {
     /// Why it ends, if that is known beforehand.
     private volatile @Nullable String broken;
 
-    /// Whether the caller may send the extended frames.
-    private boolean isExtended;
+    /// That of the caller, from its hello on.
+    private long process;
+
+    /// Whether the caller has asked for the kept messages, which it does before it sends any.
+    private boolean hasAskedForKept;
 
     /// Present once compression has been accepted. Guarded by [#unpacking].
     private Zstd.@Nullable Unpacker unpacker;
@@ -138,7 +140,7 @@ final class Inbound {
 
     /// From now on the frames are those of this peer.
     void belongTo(Peer sender, Introduction introduction) {
-        isExtended = introduction.isExtended();
+        process = introduction.process();
         peer = sender;
     }
 
@@ -396,30 +398,28 @@ final class Inbound {
     }
 
     private void received(Peer from, LinkFrame frame, Link.Receiver receiver) throws IOException {
+        hasAskedForKept = hasAskedForKept || frame.equals(LinkFrame.askForKept());
+        if (!hasAskedForKept && !(frame instanceof LinkFrame.Beat)) {
+            from.noteTooOld(process);
+            throw new Refused(Refusals.TOO_OLD.formatted(from.name));
+        }
         switch (frame) {
             case LinkFrame.Hello _, LinkFrame.Foreign _, LinkFrame.Challenge _, LinkFrame.Proof _ ->
                     throw new Refused("expected one hello, found a second");
             case LinkFrame.Welcome _, LinkFrame.Refusal _, LinkFrame.Receipt _, LinkFrame.Kept _ ->
                     throw new Refused("expected what a peer says, found an answer");
-            case LinkFrame.Known ask when isExtended && ask.equals(LinkFrame.askForKept()) ->
+            case LinkFrame.Known ask when ask.equals(LinkFrame.askForKept()) ->
                     reply(from, new LinkFrame.Kept(from.incomplete.prefixes()));
             case LinkFrame.Known(var addresses) -> host.told(from, addresses);
             case LinkFrame.Neighbours(var addresses) -> host.toldNeighbours(addresses);
             case LinkFrame.Beat(var hearing) -> from.heardBeat(this, hearing);
             case LinkFrame.Messages(var messages) -> {
-                if (!isExtended && from.incomplete.hasUnnumbered()) {
-                    throw new Refused("expected the next part of a message, found other messages");
-                }
                 messages.forEach(message -> hand(from, message, receiver));
                 receiver.flush();
             }
-            case LinkFrame.PlainPiece(var piece, var last) ->
-                    keep(from, new LinkFrame.Piece(Priority.BULK, piece, last), receiver);
-            case LinkFrame.Piece piece when isExtended -> keep(from, piece, receiver);
-            case LinkFrame.Ping(var wantsPacked) when isExtended ->
+            case LinkFrame.Piece piece -> keep(from, piece, receiver);
+            case LinkFrame.Ping(var wantsPacked) ->
                     reply(from, new LinkFrame.Receipt(wantsPacked && acceptPacked()));
-            case LinkFrame.Piece _, LinkFrame.Ping _ ->
-                    throw new Refused("it sends extended frames, which its hello did not announce");
             case LinkFrame.Packed _ -> throw new Refused("its frame is compressed twice");
         }
     }

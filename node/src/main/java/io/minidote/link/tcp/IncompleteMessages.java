@@ -78,10 +78,6 @@ final class IncompleteMessages {
                 .toList();
     }
 
-    synchronized boolean hasUnnumbered() {
-        return lanes.values().stream().anyMatch(message -> message.number == 0);
-    }
-
     synchronized long bytes() {
         return lanes.values().stream().mapToLong(Assembly::length).sum();
     }

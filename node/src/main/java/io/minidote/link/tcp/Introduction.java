@@ -16,11 +16,10 @@ record Introduction(long process, long cluster, PeerAddress address, String shar
         this(process, cluster, address, shard, Role.HUB);
     }
 
-    /// The upper half of `process` at a node that reads the extended frames: `LNK4`. A node without
-    /// them refuses any other change to a hello, and ignores this one.
+    /// The upper half of `process`: `LNK4`. Peers send no frames but the oldest without it.
     private static final long EXTENDED = 0x4C4E4B34L;
 
-    /// The `process` of a node that reads the extended frames.
+    /// The `process` of a node .
     static long extended(int random) {
         return EXTENDED << Integer.SIZE | Integer.toUnsignedLong(random);
     }

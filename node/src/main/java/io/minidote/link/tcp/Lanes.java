@@ -31,23 +31,16 @@ final class Lanes {
 
     private final SendQueue queue;
     private final UnconfirmedMessages unconfirmed;
-    private final boolean interleaves;
     private final Map<Priority, Rest> begun = new EnumMap<>(Priority.class);
     private boolean isTurnOfBulk;
 
-    /// Whether the peer keeps incomplete messages for the next connection.
-    private boolean peerKeeps;
-
-    /// @param interleaves whether the peer accepts other messages between the pieces of one
-    Lanes(SendQueue queue, UnconfirmedMessages unconfirmed, boolean interleaves) {
+    Lanes(SendQueue queue, UnconfirmedMessages unconfirmed) {
         this.queue = queue;
         this.unconfirmed = unconfirmed;
-        this.interleaves = interleaves;
     }
 
     /// Continues the messages of earlier connections, each before all others of its lane.
     void resume(LinkFrame.Kept kept) {
-        peerKeeps = true;
         unconfirmed.resume(kept.prefixes()).forEach(rest -> begun.put(rest.lane(), rest));
     }
 
@@ -67,9 +60,6 @@ final class Lanes {
     }
 
     private Optional<Priority> choose(Room room) {
-        if (isBound()) {
-            return begun.keySet().stream().findFirst().filter(_ -> room == Room.ANYTHING);
-        }
         if (fits(URGENT, room == Room.ANYTHING ? Integer.MAX_VALUE : SMALL)) {
             return Optional.of(URGENT);
         }
@@ -80,11 +70,6 @@ final class Lanes {
         var isBulk = waits(BULK) && (isTurnOfBulk || !waits(CONSENSUS));
         isTurnOfBulk = !isBulk;
         return Optional.of(isBulk ? BULK : CONSENSUS);
-    }
-
-    /// Whether a begun message has to end before any other.
-    private boolean isBound() {
-        return !interleaves && !begun.isEmpty();
     }
 
     private boolean waits(Priority lane) {
@@ -109,7 +94,7 @@ final class Lanes {
             }
             // An urgent message describes the present, so the next connection gets a new one.
             first =
-                    peerKeeps && lane != URGENT
+                    lane != URGENT
                             ? unconfirmed.begin(lane, messages.getFirst())
                             : new Rest(lane, 0, messages.getFirst(), 0);
         }
@@ -120,17 +105,14 @@ final class Lanes {
         }
         var piece = first.message().slice(first.from(), to);
         var offset = first.number() == 0 ? 0 : first.from();
-        return Optional.of(
-                interleaves
-                        ? new LinkFrame.Piece(lane, first.number(), offset, piece, isLast)
-                        : new LinkFrame.PlainPiece(piece, isLast));
+        return Optional.of(new LinkFrame.Piece(lane, first.number(), offset, piece, isLast));
     }
 
     /// Waits for a message that [#next] may choose, or for a nudge.
     void await(Room room, long nanos) throws InterruptedException {
         if (room == Room.ANYTHING) {
             queue.await(begun.isEmpty() ? nanos : 0);
-        } else if (isBound() || waits(URGENT) && !fits(URGENT, SMALL)) {
+        } else if (waits(URGENT) && !fits(URGENT, SMALL)) {
             queue.pause(nanos);
         } else if (room == Room.URGENT_MESSAGES || waits(CONSENSUS) && !fits(CONSENSUS, SMALL)) {
             queue.await(nanos, URGENT);

@@ -18,9 +18,6 @@ import java.util.function.Function;
 /// [Kept]. On an edge's way back, the two directions are swapped after the welcome. Nodes with a
 /// [PeerPassword] begin with a [Challenge] each, and send a [Proof] before hello and welcome.
 ///
-/// [Piece], [Ping], [Receipt] and [Packed] are the *extended frames*. They are sent only between
-/// nodes whose introductions show that they read them.
-///
 /// On the wire: the [Seal] of what follows it (four bytes), the kind (one byte), the content. The
 /// stream below puts the length before each frame (four bytes); see `docs/contributing/formats.md`.
 public sealed interface LinkFrame {
@@ -31,11 +28,10 @@ public sealed interface LinkFrame {
 
     int VERSION = 3;
 
-    /// The version of an edge's hello and welcome, which also have its site. So a release without
-    /// edges refuses an edge, and names the reason.
+    /// The version of an edge's hello and welcome, which also have its site.
     int EDGE_VERSION = 4;
 
-    /// The version of a challenge. A release without passwords refuses it, and names this number.
+    /// The version of a challenge. Release 0.8 refuses it, and names this number.
     int CHALLENGE_VERSION = 5;
 
     /// The most one frame may have, so the most that is allocated for a claimed length.
@@ -54,14 +50,13 @@ public sealed interface LinkFrame {
     /// What a frame has besides its content.
     int ENVELOPE = 5;
 
-    /// How much of a message fits into one piece: what is left beside the envelope and `last`.
-    int MAX_PIECE = MAX_BYTES - ENVELOPE - 1;
+    /// How much of a message fits into one piece: what is left beside envelope, lane and `last`.
+    int MAX_PIECE = MAX_BYTES - ENVELOPE - 2;
 
     /// The lanes by the numbers that are written for them.
     List<Priority> LANES = List.of(Priority.URGENT, Priority.CONSENSUS, Priority.BULK);
 
-    /// Asks for [Kept]. Earlier releases never send this frame, and ignore it; a new kind would end
-    /// their connection.
+    /// Asks for [Kept]. It is the first frame after a welcome, apart from beats.
     static Known askForKept() {
         return new Known(List.of());
     }
@@ -133,15 +128,10 @@ public sealed interface LinkFrame {
         }
     }
 
-    /// A piece of a message that is larger than a frame; the pieces come one after the other, with
-    /// nothing but beats between them.
-    record PlainPiece(Bytes piece, boolean last) implements LinkFrame {}
-
-    /// Like a [PlainPiece], but pieces and messages of other lanes may come between those of one
-    /// message.
+    /// A piece of a message that is larger than a frame. Pieces and messages of other lanes may
+    /// come between those of one message.
     ///
-    /// @param number of a message that a later connection may continue, else 0. Only a peer that
-    ///   has sent [Kept] reads numbers
+    /// @param number of a message that a later connection may continue, else 0
     /// @param offset the bytes of a numbered message before this piece, else 0
     record Piece(Priority lane, long number, int offset, Bytes piece, boolean last)
             implements LinkFrame {
@@ -221,11 +211,6 @@ public sealed interface LinkFrame {
                 out.writeVarint(messages.size());
                 messages.forEach(out::writeBytes);
             }
-            case PlainPiece(var piece, var last) -> {
-                out.writeByte(4);
-                out.writeBoolean(last);
-                out.refer(piece);
-            }
             case Piece(var lane, var number, var offset, var piece, var last) -> {
                 out.writeByte(number == 0 ? 8 : 12);
                 if (number != 0) {
@@ -302,10 +287,6 @@ public sealed interface LinkFrame {
             case 1 -> readFirst(in, readVersion(in));
             case 2 -> new Beat(in.readBoolean());
             case 3 -> readMessages(in);
-            case 4 -> {
-                var last = in.readBoolean();
-                yield new PlainPiece(in.readRaw(in.remaining()), last);
-            }
             case 5 -> readVersioned(in, readVersion(in), Welcome::new);
             case 6 -> new Refusal(readVersion(in), readWhy(in));
             case 7 -> new Known(readAddresses(in));

@@ -176,6 +176,9 @@ final class Outbound implements Runnable {
             peers.stated(peer, introduction.role());
             return;
         }
+        if (peer.isTooOld(introduction)) {
+            throw new PeerClient.Refused(Refusals.TOO_OLD.formatted(peer.name));
+        }
         peer.reachability.met(open.own());
         speak(open, address, introduction);
     }

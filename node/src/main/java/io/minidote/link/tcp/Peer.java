@@ -93,6 +93,8 @@ final class Peer {
     /// The process that opened it.
     private long process;
 
+    private long tooOld;
+
     /// Where the peer is as this node was configured, and as it says itself or others say of it.
     /// One of them is there from the beginning.
     private final @Nullable PeerAddress configured;
@@ -221,13 +223,26 @@ final class Peer {
         return seen;
     }
 
+    /// Notes a process that has turned out to be older than the previous release. Its hello does
+    /// not show that.
+    synchronized void noteTooOld(long old) {
+        tooOld = old;
+    }
+
+    synchronized boolean isTooOld(Introduction introduction) {
+        return !introduction.isExtended() || introduction.process() == tooOld;
+    }
+
     /// Whether we hear another process under this name.
     synchronized boolean isAnother(Introduction introduction) {
         return hearingNow() && process != introduction.process();
     }
 
-    /// @throws Inbound.Refused if we hear another process under this name
+    /// @throws Inbound.Refused if we hear another process under this name, or it is too old
     synchronized void admit(Introduction introduction) {
+        if (isTooOld(introduction)) {
+            throw new Inbound.Refused(Refusals.TOO_OLD.formatted(name));
+        }
         if (hearingNow() && process != introduction.process()) {
             rival = introduction.address();
             throw new Inbound.Refused(

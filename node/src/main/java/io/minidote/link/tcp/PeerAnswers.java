@@ -20,7 +20,7 @@ final class PeerAnswers {
         receipts = listener;
     }
 
-    /// The peer's answer to [LinkFrame#askForKept]. An earlier release sends none.
+    /// The peer's answer to [LinkFrame#askForKept].
     Optional<LinkFrame.Kept> kept() {
         return Optional.ofNullable(kept);
     }

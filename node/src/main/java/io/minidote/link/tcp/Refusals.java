@@ -28,6 +28,9 @@ final class Refusals {
     /// The refusal of another version of the protocol. The caller reads its beginning.
     static final String OTHER_VERSION = "it speaks version %d of the peer protocol, ";
 
+    /// The refusal of a node that is older than the previous release.
+    static final String TOO_OLD = "%s runs 0.7 or earlier: stop it, and start it with this release";
+
     /// A refused node asks again within this time.
     private static final long LATELY_NANOS = 6_000_000_000L;
 

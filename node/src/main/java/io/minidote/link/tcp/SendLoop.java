@@ -41,14 +41,7 @@ final class SendLoop {
     /// Returns when the connection has ended. It begins after the loop of the connection before.
     void run() throws Exception {
         peer.sending.lockInterruptibly();
-        try (var out =
-                new Transmitter(
-                        line,
-                        peer,
-                        self.line(),
-                        self.tls().isPresent(),
-                        introduction.isExtended(),
-                        isUplink)) {
+        try (var out = new Transmitter(line, peer, self.line(), self.tls().isPresent(), isUplink)) {
             line.answers().count(peer.receivedWireBytes);
             peer.transmitter = out;
             peer.hasAnswered = true;
@@ -70,7 +63,7 @@ final class SendLoop {
         var beatNanos = (isUplink ? options.edgePace().beat() : options.pace().beat()).toNanos();
         var hearing = peer.hearing();
         out.say(new LinkFrame.Beat(hearing), 1);
-        out.askForKept();
+        out.say(LinkFrame.askForKept(), 1); // must precede the first ping
         // A new node may know no other node than this one.
         tell(out, isUplink ? peers.listHeard() : peers.heard());
         var saidAt = System.nanoTime();
@@ -88,6 +81,10 @@ final class SendLoop {
             }
             if (peer.sendQueue.reachedGap()) {
                 peer.tellLoss();
+            }
+            if (out.isPeerTooOld()) {
+                peer.noteTooOld(introduction.process());
+                return;
             }
             if (out.transmit(beatNanos - (now - saidAt))) {
                 saidAt = System.nanoTime();

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes to one connection, from its welcome to its end: takes the peer's messages as fast as the
 /// window and `peer.max-rate` allow, and compresses them where that pays.
 ///
-/// A peer without the extended frames has no window and no compression. The link of an edge is
-/// *quiet*: it asks for receipts only after data, and not after reports or beats.
+/// The link of an edge is *quiet*: it asks for receipts only after data, and not after reports or
+/// beats.
 final class Transmitter implements AutoCloseable {
 
     private static final long SECOND = 1_000_000_000L;
@@ -52,7 +52,6 @@ final class Transmitter implements AutoCloseable {
     private final Peer peer;
     private final LineOptions options;
     private final boolean isEncrypted;
-    private final boolean isExtended;
     private final boolean isQuiet;
     private final Lanes lanes;
     private final FlowWindow window = new FlowWindow(System.nanoTime());
@@ -84,37 +83,20 @@ final class Transmitter implements AutoCloseable {
     private Zstd.@Nullable Packer packer;
 
     Transmitter(
-            SendingEnd line,
-            Peer peer,
-            LineOptions options,
-            boolean isEncrypted,
-            boolean isExtended,
-            boolean isQuiet) {
+            SendingEnd line, Peer peer, LineOptions options, boolean isEncrypted, boolean isQuiet) {
         this.line = line;
         this.peer = peer;
         this.options = options;
         this.isEncrypted = isEncrypted;
-        this.isExtended = isExtended;
         this.isQuiet = isQuiet;
         takenData = peer.sendQueue.takenData();
-        lanes = new Lanes(peer.sendQueue, peer.unconfirmed, isExtended);
-        if (isExtended) {
-            line.answers().onReceipt(this::received);
-        } else {
-            resume();
-        }
+        lanes = new Lanes(peer.sendQueue, peer.unconfirmed);
+        line.answers().onReceipt(this::received);
     }
 
-    /// Must precede the first ping.
-    void askForKept() throws Exception {
-        if (isExtended) {
-            say(LinkFrame.askForKept(), 1);
-        }
-    }
-
-    private void resume() {
-        hasResumed = true;
-        line.answers().kept().ifPresentOrElse(lanes::resume, peer.unconfirmed::clear);
+    /// Whether the peer has ignored the request for its kept messages. It gets no data then.
+    boolean isPeerTooOld() {
+        return hasReceipt && line.answers().kept().isEmpty();
     }
 
     private void received(LinkFrame.Receipt receipt) {
@@ -133,11 +115,10 @@ final class Transmitter implements AutoCloseable {
     /// @return whether it has sent messages
     boolean transmit(long nanos) throws Exception {
         var now = System.nanoTime();
-        if (isExtended) {
-            pingIfDue(now);
-        }
-        if (!hasResumed && hasReceipt) {
-            resume();
+        pingIfDue(now);
+        if (!hasResumed && hasReceipt && !isPeerTooOld()) {
+            hasResumed = true;
+            lanes.resume(line.answers().kept().orElseThrow());
         }
         var early = options.maxRate().isLimited() ? freeAt - now : 0;
         var room = hasResumed ? room(early) : Lanes.Room.URGENT_MESSAGES;
@@ -167,8 +148,6 @@ final class Transmitter implements AutoCloseable {
                     peer.unconfirmed.ended(number, window.position());
                 }
             }
-            case LinkFrame.PlainPiece(var piece, var last) ->
-                    send(frame.get(), last ? 1 : 0, piece.length());
             default -> throw new IllegalStateException("no frame of messages: " + frame.get());
         }
         return true;
@@ -216,10 +195,10 @@ final class Transmitter implements AutoCloseable {
 
     /// @param early the time until the limited rate allows a frame
     private Lanes.Room room(long early) {
-        if (early <= 0 && (!isExtended || window.hasRoom())) {
+        if (early <= 0 && window.hasRoom()) {
             return Lanes.Room.ANYTHING;
         }
-        return early <= CREDIT_NANOS && (!isExtended || window.hasReserve())
+        return early <= CREDIT_NANOS && window.hasReserve()
                 ? Lanes.Room.SMALL_MESSAGES
                 : Lanes.Room.URGENT_MESSAGES;
     }
@@ -227,8 +206,8 @@ final class Transmitter implements AutoCloseable {
     /// Window and rate count compressed bytes. Each frame costs a system call, and its compression
     /// has a fixed cost too.
     private int frameSize() {
-        var largest = isExtended && window.isDistant() ? LARGEST_IF_DISTANT : LARGEST;
-        long size = isExtended ? window.step() : LARGEST;
+        var largest = window.isDistant() ? LARGEST_IF_DISTANT : LARGEST;
+        long size = window.step();
         var rate = options.maxRate().bytesPerSecond();
         if (rate > 0) {
             size = Math.clamp(rate / (SECOND / FRAME_NANOS), 1 << 10, size);

@@ -46,7 +46,7 @@ final class Uplink implements Runnable {
     /// Behind a balancer, the way back may need several calls to reach the hub of the way out.
     static final int WAY_BACK_CALLS = 8;
 
-    /// The beginning of the refusal by a release without edges.
+    /// The beginning of the refusal by a hub that is too old to know edges.
     private static final String EARLIER_RELEASE =
             "it speaks version %d of the peer protocol".formatted(LinkFrame.EDGE_VERSION);
 
@@ -338,9 +338,7 @@ final class Uplink implements Runnable {
         refusing.add(place);
         refusals.refused(
                 place,
-                why.startsWith(EARLIER_RELEASE)
-                        ? "its release has no edges: upgrade all hubs first"
-                        : why);
+                why.startsWith(EARLIER_RELEASE) ? Refusals.TOO_OLD.formatted("the hub") : why);
         if (why.equals(Refusals.BANNED.formatted(self.name()))) {
             peers.isBannedByHub = true;
         }

@@ -1,5 +1,6 @@
 package io.minidote.node.report;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.LevelHold;
 import io.minidote.membership.Membership;
@@ -63,6 +64,10 @@ public record UpgradeReport(Upgrade upgrade, Membership membership) {
     private String progress() {
         if (upgrade.isComplete()) {
             return "complete: every member accepts what this release added";
+        }
+        if (upgrade.accepted().values().stream().anyMatch(it -> it < Capability.OLDEST_LEVEL)) {
+            // This node has written formats that such a member's release can't read.
+            return "not complete: waiting for the upgrade of " + names(upgrade.earlier());
         }
         return upgrade.earlier().isEmpty()
                 ? "nearly complete, no way back: waiting to hear from " + names(upgrade.awaited())

@@ -381,7 +381,7 @@ class EdgeLinkTest extends EdgeContract {
                 within(() ->
                         assertThat(edge.refusals())
                                 .containsExactly(
-                                        "its release has no edges: upgrade all hubs first"));
+                                        "the hub runs 0.7 or earlier: stop it, and start it with this release"));
             }
         }
         within(() ->

@@ -149,7 +149,7 @@ class JGroupsLinkTest extends DiscoveryContract {
         var changed = framed(new LinkFrame.Messages(List.of(Bytes.of("bad"))));
         changed[changed.length - 1] ^= 1;
 
-        speakTo("b", framed(hello("a", "b")), good, changed, good);
+        speakTo("b", opening("a", "b"), good, changed, good);
 
         within(() -> assertThat(b.status().strangers()).isEqualTo(1));
         assertThat(atB.received()).containsExactly(Bytes.of("good"));
@@ -159,9 +159,9 @@ class JGroupsLinkTest extends DiscoveryContract {
     void aMessageInPartsIsKeptOnlyUpToTheCap() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
-        var part = framed(new LinkFrame.PlainPiece(filled(LinkFrame.MAX_PIECE), false));
+        var part = framed(new LinkFrame.Piece(Priority.BULK, filled(LinkFrame.MAX_PIECE), false));
         var frames = new ArrayList<byte[]>();
-        frames.add(framed(hello("a", "b")));
+        frames.add(opening("a", "b"));
         for (var bytes = 0; bytes <= MAX_MESSAGE; bytes += LinkFrame.MAX_PIECE) {
             frames.add(part);
         }
@@ -189,50 +189,54 @@ class JGroupsLinkTest extends DiscoveryContract {
         within(() -> assertThat(atA.losses()).contains("b"));
     }
 
+    /// Release 0.7 does not ask for kept messages, and 0.3 lacks the mark in its hello.
     @Test
-    void aPeerOfAnEarlierReleaseGetsNoExtendedFrames() throws Exception {
-        var message = filled(300_000);
-        try (var earlier = listen(address("b"))) {
-            var a = start("a", new Recorder(), "b");
-            a.send("b", message);
-            a.send("b", Bytes.of("report"), Priority.URGENT);
-            try (var caller = earlier.accept()) {
-                read(caller);
-                caller.getOutputStream()
-                        .write(framed(new LinkFrame.Welcome(hello("b", "").from())));
-                var kinds = new ArrayList<String>();
-                var frame = read(caller);
-                for (;
-                        !(frame instanceof LinkFrame.PlainPiece(_, var last) && last);
-                        frame = read(caller)) {
-                    kinds.add(frame.getClass().getSimpleName());
-                }
-                kinds.removeIf("Beat"::equals);
-                assertThat(kinds).containsExactly("Messages", "PlainPiece", "PlainPiece");
+    void aCallerBeforeThePreviousReleaseIsRefusedWithTheRemedy() throws Exception {
+        var atB = new Recorder();
+        start("b", atB, "a");
+        var message = framed(new LinkFrame.Messages(List.of(Bytes.of("old"))));
+        speakTo("b", framed(hello("a", "b")), framed(new LinkFrame.Beat(false)), message);
+        for (var from : List.of(extended("a"), new Introduction(42, 0, address("a"), ""))) {
+            try (var old = call(address("b").host(), address("b").port())) {
+                old.setSoTimeout(20_000);
+                old.getOutputStream().write(framed(new LinkFrame.Hello(from, "b")));
+                assertThat(read(old))
+                        .isEqualTo(
+                                new LinkFrame.Refusal(
+                                        LinkFrame.VERSION,
+                                        "a runs 0.7 or earlier: stop it, and start it with this release"));
             }
         }
+        assertThat(atB.received()).isEmpty();
+
+        var upgraded = start("a", new Recorder(), "b");
+        upgraded.send("b", Bytes.of("new"));
+        within(() -> assertThat(atB.received()).containsExactly(Bytes.of("new")));
     }
 
-    /// Release 0.7 reads the extended frames, and ignores the request for kept messages.
+    /// Release 0.7 answers pings, and ignores the request for kept messages.
     @Test
-    void aPeerThatReportsNoKeptMessagesGetsPiecesWithoutNumbers() throws Exception {
-        try (var earlier = listen(address("b"))) {
+    void aCalledNodeBeforeThePreviousReleaseGetsNoData() throws Exception {
+        try (var old = listen(address("b"))) {
             var a = start("a", new Recorder(), "b");
             a.send("b", filled(100_000));
-            try (var caller = earlier.accept()) {
+            try (var caller = old.accept()) {
                 read(caller);
                 var out = caller.getOutputStream();
                 out.write(framed(new LinkFrame.Welcome(extended("b"))));
-                var pieces = new ArrayList<LinkFrame.Piece>();
-                while (pieces.isEmpty() || !pieces.getLast().last()) {
-                    switch (read(caller)) {
-                        case LinkFrame.Ping _ -> out.write(framed(new LinkFrame.Receipt(false)));
-                        case LinkFrame.Piece piece -> pieces.add(piece);
-                        default -> {}
-                    }
+                while (!(read(caller) instanceof LinkFrame.Ping)) {
+                    continue;
                 }
-                assertThat(pieces.stream().map(LinkFrame.Piece::number)).containsOnly(0L);
-                assertThat(a.status().peers().get("b").line().keptBytes()).isZero();
+                out.write(framed(new LinkFrame.Receipt(false)));
+                assertThat(caller.getInputStream().readAllBytes()).hasSizeLessThan(1_000);
+            }
+            try (var caller = old.accept()) {
+                read(caller);
+                caller.getOutputStream().write(framed(new LinkFrame.Welcome(extended("b"))));
+                within(() ->
+                        assertThat(a.status().refusals().values())
+                                .containsExactly(
+                                        "b runs 0.7 or earlier: stop it, and start it with this release"));
             }
         }
     }
@@ -241,7 +245,7 @@ class JGroupsLinkTest extends DiscoveryContract {
     void aNumberedPieceMustContinueItsMessage() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
-        var hello = framed(new LinkFrame.Hello(extended("a"), "b"));
+        var hello = opening("a", "b");
         var first = framed(new LinkFrame.Piece(Priority.BULK, 7, 0, Bytes.of("go"), false));
 
         speakTo("b", hello, first, lastPiece(7, 3));
@@ -266,14 +270,13 @@ class JGroupsLinkTest extends DiscoveryContract {
     void compressedFramesMustBeAgreedAndHaveTheirDeclaredLength() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
-        var hello = framed(new LinkFrame.Hello(extended("a"), "b"));
+        var hello = opening("a", "b");
         var asks = framed(new LinkFrame.Ping(true));
         var good = new LinkFrame.Messages(List.of(Bytes.of("good"))).encode(0);
         var packed = packed(good);
 
         speakTo("b", hello, asks, framed(packed));
         within(() -> assertThat(atB.received()).containsExactly(Bytes.of("good")));
-        speakTo("b", framed(hello("a", "b")), asks);
         speakTo("b", hello, framed(packed));
         var wrong =
                 List.of(
@@ -287,7 +290,7 @@ class JGroupsLinkTest extends DiscoveryContract {
             speakTo("b", hello, asks, framed(frame));
         }
 
-        within(() -> assertThat(b.status().strangers()).isEqualTo(2 + wrong.size()));
+        within(() -> assertThat(b.status().strangers()).isEqualTo(1 + wrong.size()));
         assertThat(atB.received()).hasSize(1);
     }
 
@@ -368,7 +371,7 @@ class JGroupsLinkTest extends DiscoveryContract {
                 var speaking = call(at.host(), at.port());
                 var hearing = listening.accept()) {
             var out = new DataOutputStream(speaking.getOutputStream());
-            out.write(framed(hello("a", "b")));
+            out.write(opening("a", "b"));
             assertThat(hearing.getInputStream().readNBytes(4)).hasSize(4);
             hearing.getOutputStream().write(framed(new LinkFrame.Welcome(hello("a", "").from())));
             out.write(framed(new LinkFrame.Beat(false)));
@@ -573,7 +576,7 @@ class JGroupsLinkTest extends DiscoveryContract {
         var at = address("b");
         var flood = framed(new LinkFrame.Messages(List.of(filled(100_000))));
         try (var flooding = call(at.host(), at.port())) {
-            flooding.getOutputStream().write(framed(hello("f", "b")));
+            flooding.getOutputStream().write(opening("f", "b"));
             var flooder =
                     Thread.ofVirtual()
                             .start(() -> {
@@ -679,7 +682,14 @@ class JGroupsLinkTest extends DiscoveryContract {
     }
 
     final LinkFrame.Hello hello(String from, String to) {
-        return new LinkFrame.Hello(new Introduction(42, 0, address(from), ""), to);
+        return new LinkFrame.Hello(extended(from), to);
+    }
+
+    /// The frames that precede all messages.
+    final byte[] opening(String from, String to) {
+        var hello = framed(hello(from, to));
+        var ask = framed(LinkFrame.askForKept());
+        return ByteBuffer.allocate(hello.length + ask.length).put(hello).put(ask).array();
     }
 
     /// The frame behind its length, as it goes over the wire.

@@ -1,5 +1,6 @@
 package io.minidote.link.tcp;
 
+import io.minidote.link.Priority;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -51,7 +52,6 @@ class LinkFrameFuzzTest extends FuzzTarget {
                     LinkFrame.Proof _,
                     LinkFrame.Beat _,
                     LinkFrame.Messages _,
-                    LinkFrame.PlainPiece _,
                     LinkFrame.Piece _,
                     LinkFrame.Kept _,
                     LinkFrame.Ping _,
@@ -79,7 +79,7 @@ class LinkFrameFuzzTest extends FuzzTarget {
         seeds.put(
                 "two-messages",
                 bytes(new LinkFrame.Messages(List.of(Bytes.of("one"), Bytes.EMPTY))));
-        seeds.put("last-part", bytes(new LinkFrame.PlainPiece(Bytes.of("piece"), true)));
+        seeds.put("last-part", bytes(new LinkFrame.Piece(Priority.BULK, Bytes.of("piece"), true)));
         seeds.put("count-of-4-billion-messages", new byte[] {3, -1, -1, -1, -1, 15});
         return seeds;
     }

@@ -32,8 +32,6 @@ class LinkFrameTest {
         VERSION_3.put(
                 "1136f0f00302036f6e6500",
                 new LinkFrame.Messages(List.of(Bytes.of("one"), Bytes.EMPTY)));
-        VERSION_3.put("1775d4ec04007069656365", new LinkFrame.PlainPiece(Bytes.of("piece"), false));
-        VERSION_3.put("f845bff504017069656365", new LinkFrame.PlainPiece(Bytes.of("piece"), true));
         VERSION_3.put(
                 "f145de0c054d494e49444f54450003010203040506070800000000000000c10161033a3a31f93c",
                 new LinkFrame.Welcome(A));

@@ -280,7 +280,11 @@ public class TlsLinkTest extends JGroupsLinkTest {
                                         ofB.port(), 50, InetAddress.getByName(ofB.host()));
                 var socket = listening.accept()) {
             socket.getOutputStream()
-                    .write(framed(new LinkFrame.Welcome(new Introduction(1, 0, ofB, ""))));
+                    .write(
+                            framed(
+                                    new LinkFrame.Welcome(
+                                            new Introduction(
+                                                    Introduction.extended(1), 0, ofB, ""))));
             within(() ->
                     assertThat(a.status().refusals().get(ofB.place().toString()))
                             .contains("b shows the certificate of the node 'c'"));
@@ -330,7 +334,8 @@ public class TlsLinkTest extends JGroupsLinkTest {
                             .formatted(hello.from().name(), hello.to(), claimed.name());
             LinkFrame answer =
                     hello.to().equals(claimed.name())
-                            ? new LinkFrame.Welcome(new Introduction(1, 1, claimed, ""))
+                            ? new LinkFrame.Welcome(
+                                    new Introduction(Introduction.extended(1), 1, claimed, ""))
                             : new LinkFrame.Refusal(LinkFrame.VERSION, why);
             socket.getOutputStream().write(framed(answer));
             var _ = in.readAllBytes();

@@ -7,11 +7,9 @@ import io.minidote.node.Node;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
 import io.minidote.search.index.KeyDocument;
-import io.minidote.search.index.Visibility;
 import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
-import io.minidote.shard.Shard;
 import io.minidote.state.StoredIndex;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +35,7 @@ record IndexEdits(Node node, Calls calls) {
         present.ifPresent(edit::requireKnownKeys);
         if (!calls.otherShards().isEmpty() && present.filter(edit::contradicts).isEmpty()) {
             edit.requireRights(stored, author);
-            checkOthers(new ShardMessage.Change(edit, true, sender), author, budget);
+            checkOthers(new ShardMessage.Change(edit, true, sender), budget);
         }
         var clock = node.view().clock();
         SearchException needless = null;
@@ -67,45 +65,16 @@ record IndexEdits(Node node, Calls calls) {
 
     /// An unreachable shard prevents only the deletion of keys. It checks other edits when they
     /// reach it.
-    private void checkOthers(
-            ShardMessage.Change check, IndexEdit.Author author, SearchBudget budget) {
-        var kind = check.edit().kind();
-        var deletes = kind == IndexEdit.Kind.DROP_WITH_KEYS;
-        var replies = calls.askOthers(check).iterator();
-        for (var shard : calls.otherShards()) {
+    private void checkOthers(ShardMessage.Change check, SearchBudget budget) {
+        var deletes = check.edit().kind() == IndexEdit.Kind.DROP_WITH_KEYS;
+        for (var reply : calls.askOthers(check)) {
             try {
-                var _ = ShardMessage.page(Calls.join(replies.next()), budget);
+                var _ = ShardMessage.page(Calls.join(reply), budget);
             } catch (SearchException refused) {
-                if (refused.getMessage().equals(ShardMessage.UNKNOWN_VERSION)) {
-                    if (deletes || (kind == IndexEdit.Kind.DROP && !author.mayWrite(Bytes.EMPTY))) {
-                        requireSameIndex(shard, check, budget);
-                    }
-                } else if (deletes || refused.reason() != SearchException.Reason.NOT_READY) {
+                if (deletes || refused.reason() != SearchException.Reason.NOT_READY) {
                     throw refused;
                 }
             }
-        }
-    }
-
-    /// A shard of release 4b7549be compares definitions only for a lookup.
-    private void requireSameIndex(Shard shard, ShardMessage.Change check, SearchBudget budget) {
-        var sender = check.sender();
-        if (!sender.definition().isEmpty()) {
-            var info =
-                    new Lookup(
-                            Lookup.Kind.INFO,
-                            StoredIndex.index(check.edit().bucket(), check.edit().name()),
-                            List.of(),
-                            Visibility.ALL,
-                            sender.caller(),
-                            "");
-            var read =
-                    new ShardMessage.Read(
-                            info,
-                            Definition.parse(sender.definition()).hash(),
-                            sender,
-                            ShardMessage.Form.ROWS);
-            var _ = ShardMessage.page(calls.call(shard, read.encode()), budget);
         }
     }
 

@@ -21,7 +21,7 @@ public sealed interface Plan {
 
     Page part(Searcher searcher, SearchBudget budget) throws IOException;
 
-    /// The part in a smaller form that release 4b7549be can't merge.
+    /// The part in a smaller form for a sender that accepts it.
     default Page reducedPart(Searcher searcher, SearchBudget budget) throws IOException {
         return part(searcher, budget);
     }

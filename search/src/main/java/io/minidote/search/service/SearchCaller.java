@@ -8,7 +8,7 @@ import java.util.List;
 /// The user and the command of a request. Each shard applies its own rights of that user.
 public record SearchCaller(Bytes user, String command) {
 
-    /// A request without a user: of a Java program, or of a node of release 4b7549be.
+    /// A request without a user, from a Java program.
     public static final SearchCaller NODE = new SearchCaller(Bytes.EMPTY, "");
 
     /// This shard's rights of another shard's callers. Each method throws [SearchException] if the

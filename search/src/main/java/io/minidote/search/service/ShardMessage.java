@@ -23,7 +23,7 @@ sealed interface ShardMessage {
 
     int VERSION = 1;
 
-    /// The version of a check. Release 4b7549be refuses it with [#UNKNOWN_VERSION].
+    /// The version of a check.
     int VERSION_OF_CHECK = 2;
 
     /// The version of [Next].
@@ -34,8 +34,7 @@ sealed interface ShardMessage {
     int COMPLETE = 1;
     int CONTINUED = 2;
 
-    /// The replies that the asking node accepts beside all rows. Release 4b7549be neither sends nor
-    /// reads it.
+    /// The replies that the asking node accepts beside all rows.
     enum Form {
         ROWS,
         PARTIAL_GROUPS,
@@ -44,7 +43,7 @@ sealed interface ShardMessage {
 
     String UNKNOWN_VERSION = "This version of FT._SHARD is not supported";
 
-    /// The end of each message. Release 4b7549be neither sends nor reads it.
+    /// The end of each message.
     ///
     /// @param definition the words of the index at the asking node; empty if it has none
     record Sender(SearchCaller caller, List<Bytes> definition) {}
@@ -157,13 +156,11 @@ sealed interface ShardMessage {
                 new Lookup(kind, index, words, keys, sender.caller, token),
                 definition,
                 sender,
-                in.remaining() == 0 ? Form.ROWS : readKind(in, Form.class));
+                readKind(in, Form.class));
     }
 
     private static Sender readSender(ByteReader in) {
-        return in.remaining() == 0
-                ? new Sender(SearchCaller.NODE, List.of())
-                : new Sender(new SearchCaller(in.readBytes(), in.readText()), readWords(in));
+        return new Sender(new SearchCaller(in.readBytes(), in.readText()), readWords(in));
     }
 
     private static <E extends Enum<E>> E readKind(ByteReader in, Class<E> type) {

@@ -2,14 +2,12 @@ package io.minidote.crdt.json.path;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.base.SavedText;
 import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
 import io.minidote.json.JsonValue.Kind;
 import io.minidote.json.ParsedJson;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 
@@ -20,33 +18,23 @@ public final class JsonValues {
 
     private JsonValues() {}
 
-    /// Reads JSON as files have it: in UTF-8, UTF-16 or UTF-32, with or without a byte-order mark.
+    /// Reads JSON in UTF-8, with or without a byte-order mark.
     ///
     /// @throws DocumentError if the text is no JSON
     public static JsonText parse(Bytes text) {
-        var parsed = JsonText.parse(text);
-        return switch (parsed instanceof JsonText ? parsed : JsonText.parse(inUtf8(text))) {
+        var json = text.startsWith(MARK) ? text.slice(MARK.length(), text.length()) : text;
+        return switch (JsonText.parse(json)) {
             case JsonText valid -> valid;
-            case ParsedJson.Invalid(var why) -> throw new DocumentError(why);
+            case ParsedJson.Invalid(var why) ->
+                    throw new DocumentError(
+                            isWide(text)
+                                    ? "the text has zero bytes, as UTF-16 has: send it as UTF-8"
+                                    : why);
         };
     }
 
-    private static Bytes inUtf8(Bytes text) {
-        var charset = SavedText.charset(text.slice(0, Math.min(4, text.length())).toArray());
-        var converted = text;
-        if (!charset.equals(StandardCharsets.UTF_8)) {
-            var decoded = new String(text.toArray(), charset);
-            var again = Bytes.owning(decoded.getBytes(charset));
-            // The decoder of UTF-32 drops the mark.
-            var from = text.length() - again.length() == 4 ? 4 : 0;
-            if (text.compare(from, text.length(), again) != 0) {
-                throw new DocumentError("the text begins like %s, but is not".formatted(charset));
-            }
-            converted = Bytes.of(decoded);
-        }
-        return converted.startsWith(MARK)
-                ? converted.slice(MARK.length(), converted.length())
-                : converted;
+    private static boolean isWide(Bytes text) {
+        return text.slice(0, Math.min(4, text.length())).text().contains("\0");
     }
 
     /// The length of the array of these matches.
