@@ -110,16 +110,26 @@ final class ReissueHandler {
     }
 
     /// The replicas that have issued an update, or may have reissued it, and are not retired.
-    private SortedSet<ReplicaId> unretired(UnsentUpdate unsent) {
+    ///
+    /// No member has the updates of a copy. They wait for the copied replica only while they depend
+    /// on events that its removal may yet bring.
+    private SortedSet<ReplicaId> unretired(Input.Reissue request, UnsentUpdate unsent) {
+        var update = unsent.update();
         var earlier = new TreeSet<>(unsent.since());
-        earlier.add(unsent.update().last().replica());
-        earlier.add(ReissuedDots.original(unsent.update()).replica());
+        for (var author :
+                List.of(update.last().replica(), ReissuedDots.original(update).replica())) {
+            var real = request.dots().nameInEffects(author);
+            if (real.equals(author)
+                    || !context.delivered().covers(update.after().cutTo(author, 0))) {
+                earlier.add(real);
+            }
+        }
         earlier.removeIf(context.membership().retired()::containsKey);
         return earlier;
     }
 
     private @Nullable Obstacle reissue(Input.Reissue request, UnsentUpdate unsent) {
-        var awaited = unretired(unsent);
+        var awaited = unretired(request, unsent);
         if (!awaited.isEmpty()) {
             awaited.forEach(this::forget);
             return new NotNow(new Response.Loading("an earlier replica is being forgotten"));
@@ -231,7 +241,7 @@ final class ReissueHandler {
                 continue;
             }
             if (!Collections.disjoint(changing, keys)
-                    || !unretired(unsent).isEmpty()
+                    || !unretired(request, unsent).isEmpty()
                     || !unsent.beginPreview()) {
                 changing.addAll(keys);
                 continue;

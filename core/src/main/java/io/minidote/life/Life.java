@@ -200,7 +200,9 @@ public final class Life {
     ///
     /// @param common the number of own events that this replica shares with the members
     public void startOver(String why, OptionalLong common) {
-        var writes = context.ownWrites().filter(_ -> common.isEmpty());
+        // The members have other events under the dots behind the fork.
+        var writes =
+                context.ownWrites().filter(all -> all.get(self) <= common.orElse(Long.MAX_VALUE));
         var action = new Action.StartOver(why, common, writes);
         end(new Ending.StartOver(action), action);
     }

@@ -9,6 +9,7 @@ import io.minidote.membership.RunHistory.Run;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
 
@@ -81,20 +82,42 @@ public final class CommonPast {
     public Bounds bounds(long claimed, RunHistory theirs, Membership membership) {
         var cut = requireNonNull(membership.retired().get(replica)).at();
         var most = Math.max(cut, membership.reissued().getOrDefault(replica, 0L));
-        var own = new RunHistory(new ArrayList<>(runs));
-        var theirsAreAll = theirs.runs().size() < RunHistory.MOST;
+        var proven = proven(theirs);
         long certain;
         long possible;
-        if (theirs.runs().stream().anyMatch(runs::contains) || theirsAreAll && isWhole) {
-            certain = own.common(theirs);
+        if (proven.isPresent()) {
+            certain = proven.getAsLong();
             possible = certain;
         } else {
             certain = claimed;
-            possible = firstRunFrom(theirsAreAll ? 0 : theirs.runs().getFirst().from());
+            possible = firstRunFrom(areAll(theirs) ? 0 : theirs.runs().getFirst().from());
         }
         return new Bounds(
                 Math.min(cut, Math.max(claimed, certain)),
                 Math.max(claimed, possible < cut ? possible : most));
+    }
+
+    /// The bounds before the replica is retired; empty unless the cluster has another event under
+    /// the first dot behind them. It then refuses the later events of the archive from any member,
+    /// so no cut changes these bounds.
+    ///
+    /// @param known the number of the replica's events that the cluster has so far
+    public Optional<Bounds> boundsBeforeCut(long claimed, RunHistory theirs, long known) {
+        var common = proven(theirs).orElse(Long.MAX_VALUE);
+        return claimed <= common && common < known
+                ? Optional.of(new Bounds(common, common))
+                : Optional.empty();
+    }
+
+    /// The number of common events, if both sides have enough runs to tell it.
+    private OptionalLong proven(RunHistory theirs) {
+        return theirs.runs().stream().anyMatch(runs::contains) || areAll(theirs) && isWhole
+                ? OptionalLong.of(new RunHistory(new ArrayList<>(runs)).common(theirs))
+                : OptionalLong.empty();
+    }
+
+    private static boolean areAll(RunHistory theirs) {
+        return theirs.runs().size() < RunHistory.MOST;
     }
 
     /// The number of events before the first archived run that begins after `events` or later.

@@ -154,7 +154,7 @@ public sealed interface Action {
     /// @param common in the second case the number of this replica's events that the cluster has,
     ///   too
     /// @param writes the events with the writes of this node's clients; empty if no clock can name
-    ///   them, as after a fork
+    ///   them, as those behind a fork
     record StartOver(String why, OptionalLong common, Optional<VectorClock> writes)
             implements End {}
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
 class LifeTest implements LifeContext {
 
     private static final ReplicaId SELF = new ReplicaId("a", 1);
+
+    private static final VectorClock WRITES = VectorClock.EMPTY.with(SELF, 5);
 
     private record Asked() implements CallId {}
 
@@ -52,7 +55,7 @@ class LifeTest implements LifeContext {
 
     @Override
     public Optional<VectorClock> ownWrites() {
-        return Optional.empty();
+        return Optional.of(WRITES);
     }
 
     @Override
@@ -125,6 +128,15 @@ class LifeTest implements LifeContext {
         assertThat(life.permits().against(Work.ACCEPT_PEERS)).contains(Obstacle.LEAVE_ANNOUNCED);
         life.left();
         assertThat(forbidden()).containsOnly(Work.values());
+    }
+
+    @Test
+    void aClockNamesTheWritesOfACopyOnlyIfAllPrecedeTheFork() {
+        life.startOver("a copy", OptionalLong.of(5));
+        new Life(SELF, Release.ANNOUNCED, this).startOver("a copy", OptionalLong.of(4));
+        assertThat(actions)
+                .map(it -> ((Action.StartOver) it).writes())
+                .containsExactly(Optional.of(WRITES), Optional.empty());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
+import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.storage.DataDirectory;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A copy of a volume has the same bytes and inodes as the original.
 @Timeout(60)
@@ -119,6 +122,48 @@ class CopiedVolumeTest {
                     .isInstanceOf(Response.Updated.class);
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> nodes.get("b").view().read(SET).value().size() == all.size() + 1);
+        }
+    }
+
+    /// The removal of the copied replica waits for c, as it would for an edge that is offline.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 9})
+    void theSuccessorOfACopyServesWithItsWritesWhileAMemberIsAway(int writes) throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            await().atMost(Nodes.LONG).until(() -> nodes.get("a").view().level() == Upgrade.LEVEL);
+            var copied = nodes.get("a").storage().replica();
+            var all = new ArrayList<>(add(nodes.get("a"), "common", 3));
+            nodes.close("a");
+            copy(nodes.data("a"), folder.resolve("copy"));
+            awaitServing(nodes.open("a"));
+            all.addAll(add(nodes.get("a"), "original", 4));
+            await().atMost(Nodes.LONG).until(() -> elements(nodes.get("b")).containsAll(all));
+            nodes.close("b");
+            add(nodes.get("a"), "only at c", 1);
+            await().atMost(Nodes.LONG).until(() -> elements(nodes.get("c")).contains("only at c0"));
+            nodes.close("a");
+            nodes.close("c");
+
+            copy(folder.resolve("copy"), nodes.data("a"));
+            var a = nodes.open("a");
+            awaitServing(a);
+            all.addAll(add(a, "copy", writes));
+            nodes.open("b");
+
+            await().atMost(Nodes.LONG)
+                    .until(() ->
+                            !a.storage().setAside().isEmpty() && a.readiness().reasons().isEmpty());
+            assertThat(elements(a)).containsExactlyInAnyOrderElementsOf(all);
+            assertThat(a.view().membership().retired()).doesNotContainKey(copied);
+
+            all.add("only at c0");
+            nodes.open("c");
+            for (var name : List.of("a", "b", "c")) {
+                await().atMost(Nodes.LONG)
+                        .until(() ->
+                                nodes.get(name).view().membership().retired().containsKey(copied));
+                assertThat(elements(nodes.get(name))).containsExactlyInAnyOrderElementsOf(all);
+            }
         }
     }
 }

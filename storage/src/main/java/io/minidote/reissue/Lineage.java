@@ -1,5 +1,6 @@
 package io.minidote.reissue;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.membership.CommonPast;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Tells which replicas of a node have their updates in which archive, and what they have reissued.
 final class Lineage {
@@ -66,6 +68,29 @@ final class Lineage {
         var since = since(origin);
         var next = since.isEmpty() ? archives.replica() : since.getFirst();
         return Divergence.read(archives.notesOn(origin), origin, next);
+    }
+
+    /// The events of `origin` that the cluster has, as soon as that is certain: when the origin is
+    /// retired, or when it was a copy and the cluster has the events of its original instead.
+    ///
+    /// @param runs reads those of the archive; it is called only for a copy
+    Optional<CommonPast.Bounds> common(ReplicaId origin, Supplier<CommonPast> runs, View view)
+            throws IOException {
+        var fork = divergence(origin);
+        var retirement = view.membership().retired().get(origin);
+        if (fork.isEmpty()) {
+            return Optional.ofNullable(retirement)
+                    .map(it -> new CommonPast.Bounds(it.at(), it.at()));
+        }
+        var claimed = fork.get().common();
+        var theirs = RunHistory.read(view.read(RunHistory.key(origin)).value());
+        if (retirement != null) {
+            return Optional.of(runs.get().bounds(claimed, theirs, view.membership()));
+        }
+        // Members below that level accept the events of a copy from a member that was away.
+        return Capability.CHAINED_BATCHES.isIn(view.level())
+                ? runs.get().boundsBeforeCut(claimed, theirs, view.clock().get(origin))
+                : Optional.empty();
     }
 
     /// Notes a fork that the replica had not noticed, because it was forgotten or rebuilt first.

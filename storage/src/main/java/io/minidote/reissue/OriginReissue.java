@@ -1,7 +1,5 @@
 package io.minidote.reissue;
 
-import static java.util.Objects.requireNonNull;
-
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -11,7 +9,6 @@ import io.minidote.membership.Bans;
 import io.minidote.membership.CommonPast;
 import io.minidote.membership.LevelHold;
 import io.minidote.membership.Membership;
-import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.ReissueResult;
 import io.minidote.replica.ReissueResult.Remark;
@@ -93,9 +90,9 @@ final class OriginReissue implements Closeable {
     /// in a batch.
     private @Nullable Tagged<Transaction> end;
 
-    /// @param view has the origin as retired
     OriginReissue(
             ReplicaId origin,
+            CommonPast.Bounds common,
             ArchivedLog log,
             Lineage lineage,
             ArchiveNotes notes,
@@ -106,35 +103,18 @@ final class OriginReissue implements Closeable {
         this.notes = notes;
         this.dots = dots;
         membership = view.membership();
-        var retired = requireNonNull(membership.retired().get(origin)).at();
-        var fork = lineage.divergence(origin);
-        common =
-                fork.isEmpty()
-                        ? new CommonPast.Bounds(retired, retired)
-                        : commonPast(log, fork.get(), view);
+        this.common = common;
         Invariant.check(
-                common.certain() <= Math.min(retired, common.possible()),
-                "%s is retired at %d, and shares %s with the cluster",
+                common.certain() <= Math.min(view.clock().get(origin), common.possible()),
+                "the cluster has %d events of %s, and shares %s with it",
+                view.clock().get(origin),
                 origin,
-                retired,
                 common);
-        divergence = fork.map(point -> point.after(common.certain()));
-        // The name of a copy is none of the earlier replicas, so its updates wait for all of them.
-        since = lineage.since(fork.map(Divergence::copy).orElse(origin));
+        divergence = lineage.divergence(origin).map(point -> point.after(common.certain()));
+        since = lineage.since(origin);
         archived = lineage.allOrigins();
         keys = log.keysSeen(origin, common.certain());
         cursor = log.open(origin);
-    }
-
-    /// Proves from the data which events of a copy the cluster has.
-    private static CommonPast.Bounds commonPast(ArchivedLog log, Divergence fork, View view)
-            throws IOException {
-        var past = new CommonPast(fork.of());
-        var _ = log.read(fork.of(), past::add);
-        return past.bounds(
-                fork.common(),
-                RunHistory.read(view.read(RunHistory.key(fork.of())).value()),
-                view.membership());
     }
 
     /// The request for the updates that are not passed yet; empty if none is left.

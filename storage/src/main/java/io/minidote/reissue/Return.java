@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.minidote.base.Invariant;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.CommonPast;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReissueResult;
@@ -115,11 +116,27 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
         /// The work on the first of them; null until its cut is known.
         @Nullable OriginReissue origin;
 
+        /// Its archived runs; null until they are needed.
+        @Nullable CommonPast runs;
+
         Attempt(ReplicaId by, ArchivedLog log, List<ReplicaId> origins, ArchiveNotes notes) {
             this.by = by;
             this.log = log;
             this.origins = new ArrayDeque<>(origins);
             this.notes = notes;
+        }
+
+        CommonPast runs() {
+            if (runs == null) {
+                var read = new CommonPast(origins.getFirst());
+                try {
+                    var _ = log.read(origins.getFirst(), read::add);
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+                runs = read;
+            }
+            return runs;
         }
 
         @Override
@@ -311,7 +328,14 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
                 if (!membership.remains(present.by)) {
                     return waitFor("the end of the join", false);
                 }
-                if (!membership.retired().containsKey(origin)) {
+                if (membership.retired().containsKey(origin)) {
+                    lineage.findFork(origin, present.log, view);
+                }
+                var common =
+                        membership.isForgotten(origin)
+                                ? lineage.common(origin, present::runs, view)
+                                : Optional.<CommonPast.Bounds>empty();
+                if (common.isEmpty()) {
                     var wait =
                             waitFor(
                                     "the removal of %s; start or forget the absent members"
@@ -320,10 +344,9 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
                     return membership.isForgotten(origin) ? wait : new Step.Forget(origin);
                 }
                 obstacle = Optional.empty();
-                lineage.findFork(origin, present.log, view);
                 var dots = lineage.reissuedDots(view, log);
                 present.origin =
-                        new OriginReissue(origin, present.log, lineage, present.notes, dots, view);
+                        new OriginReissue(origin, common.get(), present.log, lineage, present.notes, dots, view);
             }
             var request = present.origin.request(batchUpdates);
             if (request.isPresent()) {
@@ -333,6 +356,7 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
             present.origin.finish(view);
             present.origin.close();
             present.origin = null;
+            present.runs = null;
         }
         if (log.synced() < log.persisted()) {
             log.sync(); // with a weak log.sync, the mark could outlast the reissues
