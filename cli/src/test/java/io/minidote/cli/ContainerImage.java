@@ -24,7 +24,7 @@ record ContainerImage(Path folder) {
                                                             "HOME", System.getProperty("user.home"))
                                             + "/.cache"),
                     "minidote",
-                    "debian-12.tar");
+                    "debian-13.tar");
 
     /// Skips the running test if this machine can't run the base alone.
     void build() throws IOException {

@@ -26,7 +26,7 @@ class DebianPackageTest {
 
     /// Commands that would change the users of the machine that runs this test.
     private static final List<String> ABOUT_USERS =
-            List.of("adduser", "deluser", "getent", "chown", "deb-systemd-helper");
+            List.of("groupadd", "useradd", "userdel", "getent", "chown", "deb-systemd-helper");
 
     /// Gives a package a known tuning.
     private static final String TUNING =
