@@ -28,15 +28,27 @@ record Answers(long process, long first, List<Object> results) {
     /// Begins the text of a [#REFUSED] that is a [Response.NoQuorum].
     private static final String NO_QUORUM = "no quorum: ";
 
+    /// The same for a [Response.Busy]. Its limit and a space follow.
+    private static final String BUSY = "busy: ";
+
     /// The maximum length of a result.
     static int length(Object result) {
         return 20
                 + switch (result) {
                     case Bytes bytes -> bytes.length();
-                    case Response.Refused(var why) -> Bytes.of(why).length();
-                    case Response.NoQuorum(var why) -> Bytes.of(NO_QUORUM + why).length();
-                    default -> 0;
+                    default -> refusalText(result).map(Bytes::length).orElse(0);
                 };
+    }
+
+    /// Present for the results that travel as [#REFUSED].
+    private static Optional<Bytes> refusalText(Object result) {
+        return switch (result) {
+            case Response.Refused(var why) -> Optional.of(Bytes.of(why));
+            case Response.NoQuorum(var why) -> Optional.of(Bytes.of(NO_QUORUM + why));
+            case Response.Busy(var limit, var why) ->
+                    Optional.of(Bytes.of(BUSY + limit + " " + why));
+            default -> Optional.empty();
+        };
     }
 
     Announcement announcement() {
@@ -53,13 +65,9 @@ record Answers(long process, long first, List<Object> results) {
                     out.writeByte(KEPT);
                     out.writeVarint(run);
                 }
-                case Response.Refused(var why) -> {
+                case Response.Refused _, Response.NoQuorum _, Response.Busy _ -> {
                     out.writeByte(REFUSED);
-                    out.writeBytes(Bytes.of(why));
-                }
-                case Response.NoQuorum(var why) -> {
-                    out.writeByte(REFUSED);
-                    out.writeBytes(Bytes.of(NO_QUORUM + why));
+                    out.writeBytes(refusalText(result).orElseThrow());
                 }
                 case Response.OutOfMemory(var used, var max) -> {
                     out.writeByte(OUT_OF_MEMORY);
@@ -87,6 +95,10 @@ record Answers(long process, long first, List<Object> results) {
     }
 
     private static Response refusal(String text) {
+        var words = text.split(" ", 3);
+        if (text.startsWith(BUSY) && words.length == 3) {
+            return new Response.Busy(words[1], words[2]);
+        }
         return text.startsWith(NO_QUORUM)
                 ? new Response.NoQuorum(text.substring(NO_QUORUM.length()))
                 : new Response.Refused(text);

@@ -187,7 +187,7 @@ final class EntryDraft {
         var settings = host.settings();
         return host.state()
                 .refusalOfId(builder.time(), settings.eviction().limit(settings.memory().max()))
-                .map(busy -> new Intent.Outcome.Refused(busy.why() + " (" + busy.limit() + ")"));
+                .map(Intent.Outcome.Done::new);
     }
 
     /// Removes expired content with its time to live, as far as the entry has room.
