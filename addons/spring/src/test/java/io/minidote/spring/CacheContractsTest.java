@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -232,6 +233,42 @@ class CacheContractsTest {
         }
     }
 
+    @SuppressWarnings("serial")
+    private static final class Orders extends ArrayList<String> {
+        @SuppressWarnings("UnusedVariable") // the cache reads it
+        private final String tenant;
+
+        Orders(String tenant) {
+            super(List.of("first"));
+            this.tenant = tenant;
+        }
+    }
+
+    private static final class Filter extends AbstractMap<String, String> {
+        @SuppressWarnings("UnusedVariable") // the cache reads it
+        private final String tenant;
+
+        Filter(String tenant) {
+            this.tenant = tenant;
+        }
+
+        @Override
+        public Set<Entry<String, String>> entrySet() {
+            return Map.of("state", "open").entrySet();
+        }
+    }
+
+    @SuppressWarnings("serial")
+    private static final class TenantKey extends SimpleKey {
+        @SuppressWarnings("UnusedVariable") // the cache reads it
+        private final String tenant;
+
+        TenantKey(String tenant) {
+            super(1, 2);
+            this.tenant = tenant;
+        }
+    }
+
     @Test
     void keysWithTheSameTextDoNotShareTheirValues() {
         var makers =
@@ -239,6 +276,10 @@ class CacheContractsTest {
                         tenant -> new Account("ada", tenant),
                         tenant -> new Account("eve", new Account("shop", List.of(tenant))),
                         tenant -> new SimpleKey(1, Set.of(new Account("ada", tenant))),
+                        Orders::new,
+                        Filter::new,
+                        TenantKey::new,
+                        tenant -> new Account("bob", new Orders(tenant)),
                         tenant -> ByteBuffer.wrap(Bytes.of(tenant).toArray()));
         atBothSites(
                 Configuration.defaults(),

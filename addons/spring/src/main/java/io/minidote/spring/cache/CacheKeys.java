@@ -98,12 +98,33 @@ final class CacheKeys {
         return new Text(text, reader.isVague);
     }
 
-    @SuppressWarnings("JavaUtilDate") // programs use it as a key
     private String text(@Nullable Object key) {
+        if (key == null || !mayAddFields(key)) {
+            return content(key);
+        }
+        isVague = true;
+        if (!readsFields) {
+            return content(key);
+        }
+        return !path.isEmpty() && isOwnCollection(key) ? fields(key) : fields(key) + content(key);
+    }
+
+    /// Whether a class of the program inherits a kind of key whose [#content] omits its fields.
+    private static boolean mayAddFields(Object key) {
+        return key.getClass() != SimpleKey.class
+                && !isOfJdk(key.getClass())
+                && (key instanceof Collection
+                        || key instanceof Map
+                        || key instanceof Map.Entry
+                        || key instanceof Date
+                        || key instanceof SimpleKey);
+    }
+
+    @SuppressWarnings("JavaUtilDate") // programs use it as a key
+    private String content(@Nullable Object key) {
         return switch (key) {
             case null -> "null()";
             case String text -> escaped(text);
-            case Object part when !path.isEmpty() && isOwnCollection(part) -> fields(part);
             case SimpleKey arguments ->
                     compound("arguments", Stream.of(text(field(arguments, "params"))));
             case Set<?> set -> compound("set", set.stream().map(this::text).sorted());
