@@ -375,7 +375,7 @@ class BackupTest {
         assertThat(run(b, "restore", file.toString()).err()).contains("is no backup");
         assertThat(atB.call("DBSIZE").number()).isZero();
 
-        try (var backup = new BackupFile.Writer(file, "")) {
+        try (var backup = new BackupFile.Writer(file, "0 OPEN")) {
             backup.add(new BackupFile.Entry("0", "greeting", 0, "of a later release"));
             backup.complete();
         }

@@ -73,7 +73,7 @@ class ClusterRestoreTest {
     /// A backup of keys that all have this data.
     private Path backup(String data) throws IOException {
         var file = folder.resolve("large.backup");
-        try (var backup = new BackupFile.Writer(file, "")) {
+        try (var backup = new BackupFile.Writer(file, "0 OPEN")) {
             for (var i = 0; i < LARGE_KEYS; i++) {
                 backup.add(new BackupFile.Entry("0", "large" + i, 0, data));
             }

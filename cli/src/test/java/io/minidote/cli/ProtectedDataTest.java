@@ -4,6 +4,12 @@ import static io.minidote.cli.ImportFixture.fails;
 import static io.minidote.cli.ImportFixture.succeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.cli.server.Server;
+import io.minidote.local.ClusterCertificate;
+import io.minidote.migration.backup.BackupFile;
+import io.minidote.node.Configuration;
+import java.util.Optional;
+import java.util.function.Function;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.programs.Program;
@@ -100,6 +106,51 @@ class ProtectedDataTest {
         assertThat(admin.run("MINIDOTE.READ shop register_mv both").many().getFirst().texts())
                 .containsExactly("a", "b");
         assertThat(admin.run("ACL USERS").texts()).containsExactly("admin", "default");
+    }
+
+    @Test
+    void dataBehindClientCertificatesIsNotCopiedToAnOpenNode() throws Exception {
+        var tls = Files.createDirectory(folder.resolve("tls"));
+        ClusterCertificate.make(tls);
+        var settings =
+                Map.of(
+                        "data.dir", folder.resolve("old").toString(),
+                        "redis.port", "0",
+                        "redis.tls.certificate", tls.resolve("node.pem").toString(),
+                        "redis.tls.key", tls.resolve("node.key").toString(),
+                        "redis.tls.ca", tls.resolve("ca.pem").toString());
+        var old =
+                closing(
+                        Server.open(
+                                Configuration.load(folder, Optional.empty(), Map.of(), settings)));
+        old.node().served().get();
+        Function<String, Said> atOld =
+                command ->
+                        at(
+                                old.redis().getPort(),
+                                command,
+                                file,
+                                "--tls-ca=" + tls.resolve("ca.pem"),
+                                "--tls-certificate=" + tls.resolve("node.pem"),
+                                "--tls-key=" + tls.resolve("node.key"));
+        succeeds(atOld.apply("backup"));
+
+        var open = node("open").port();
+        fails(at(open, "restore", file), ExitCode.FAILED, "needs a certificate");
+        succeeds(at(open, "restore", file, "--allow-open"));
+        succeeds(at(withPassword().port(0, 0), "restore", file, login));
+        succeeds(atOld.apply("restore"));
+    }
+
+    @Test
+    void aBackupThatRecordsNoProtectionNeedsAProtectedNode() throws IOException {
+        try (var backup = new BackupFile.Writer(file, "0")) {
+            backup.complete();
+        }
+        var open = node("open").port();
+        fails(at(open, "restore", file), ExitCode.FAILED, "does not record");
+        succeeds(at(open, "restore", file, "--allow-open"));
+        succeeds(at(withPassword().port(0, 0), "restore", file, login));
     }
 
     @Test

@@ -390,7 +390,8 @@ class ReleasedDataTest {
 
     private static void restore(Released release, NodeInTest node) {
         var backup = release.sample("all.backup").toString();
-        var restored = Said.by("restore", "--at", Integer.toString(node.port()), backup);
+        var restored =
+                Said.by("restore", "--allow-open", "--at", Integer.toString(node.port()), backup);
         assertThat(restored.exitCode()).as(restored.err()).isZero();
     }
 

@@ -115,7 +115,7 @@ class RestoreTest {
     }
 
     private static void writeFile(List<BackupFile.Entry> entries) throws IOException {
-        try (var backup = new BackupFile.Writer(file, "")) {
+        try (var backup = new BackupFile.Writer(file, "0 OPEN")) {
             for (var entry : entries) {
                 backup.add(entry);
             }

@@ -74,6 +74,12 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
+    /// Whether the server has asked for a certificate, and got one.
+    public boolean hasShownCertificate() {
+        return socket instanceof SSLSocket secured
+                && secured.getSession().getLocalCertificates() != null;
+    }
+
     /// The same connection, where from now on any single reply may take this long.
     public RespConnection waiting(Duration patience) throws IOException {
         socket.setSoTimeout(Math.toIntExact(patience.toMillis()));

@@ -98,11 +98,11 @@ public final class BackupCommand implements Callable<Integer> {
             throws IOException {
         try (var shards = Shards.connect(target, oneShard, RespConnection.FOR_EVER)) {
             var views = new ArrayList<ShardView>();
-            var protection = Protection.OPEN;
+            var protection = Protection.NONE;
             var lists = new ArrayList<UserList>();
             for (var shard : shards.all()) {
                 ServerClock.requireNotAhead(shard.connection(), "the node" + shard.owner().place());
-                protection = Protection.STRONGER.apply(protection, Protection.of(shard.target()));
+                protection = protection.and(Protection.of(shard.target()));
                 lists.add(users(shard, moment, users, err));
                 views.add(begin(shard, moment));
             }
@@ -110,7 +110,9 @@ public final class BackupCommand implements Callable<Integer> {
                     lists.stream().noneMatch(list -> list.rules().isEmpty())
                             && (users != null || !lists.stream().allMatch(UserList::isUntouched));
             var access =
-                    new SavedAccess(protection, savesUsers && !UserList.differing(lists).isEmpty());
+                    new SavedAccess(
+                            Optional.of(protection),
+                            savesUsers && !UserList.differing(lists).isEmpty());
             var patterns = BackupPatterns.of(shards, err);
             var progress = new Progress(err, err);
             var total =

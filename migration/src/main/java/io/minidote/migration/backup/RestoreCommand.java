@@ -74,7 +74,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = Protection.ALLOW_OPEN,
-            description = "Accept that data which needed a login can be read without one.")
+            description =
+                    "Accept that data which needed a login or a certificate can be read without one.")
     private boolean allowsOpen;
 
     @Option(
@@ -235,7 +236,7 @@ public final class RestoreCommand implements Callable<Integer> {
             }
         }
         for (var share : shares) {
-            share.users().protect(backup.access.protection());
+            share.users().protect(backup.access);
             if (flush) {
                 share.deletion(backup).delete(share.pipeline());
             }

@@ -8,6 +8,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.migration.load.Protection;
+import io.minidote.migration.load.Protection.Level;
 import io.minidote.migration.load.UserList;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class RestoredUsers {
         hasTemporary = present.rules().remove(TEMPORARY) != null;
         protection = Protection.of(login);
         isInUse =
-                protection == Protection.LOGIN
+                protection.level() == Level.LOGIN
                         && present.isUntouched()
                         && !hasTemporary
                         && shard.connection()
@@ -103,23 +104,32 @@ final class RestoredUsers {
         var saved = backup.users;
         var after = protection;
         if (!requests.isEmpty()) {
-            var hasSetting = protection == Protection.LOGIN && present.admitsWithoutPassword();
-            after =
+            var hasSetting = protection.level() == Level.LOGIN && present.admitsWithoutPassword();
+            var level =
                     hasSetting || !saved.admitsWithoutPassword()
-                            ? Protection.LOGIN
-                            : saved.allowsEverything() ? Protection.OPEN : Protection.LIMITED;
+                            ? Level.LOGIN
+                            : saved.allowsEverything() ? Level.OPEN : Level.LIMITED;
+            after = new Protection(level, protection.needsCertificate());
         }
-        after.require(
-                backup.access.protection(),
-                "this database" + shard.owner().place(),
+        var name = "this database" + shard.owner().place();
+        var remedy =
                 requests.isEmpty() && !saved.rules().isEmpty() && !saved.allowsEverything()
                         ? "Restore the users too with --users, or give the nodes a redis.password"
-                        : "Give the nodes a redis.password");
+                        : "Give the nodes a redis.password";
+        var before = backup.access.protection();
+        if (before.isPresent()) {
+            after.require(before.get(), name, remedy);
+        } else if (backup.access.exceeds(after)) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "nothing was changed: a backup of 0.8.0 or earlier does not record whether its data needed a login, and %s needs none. %s, or accept that with %s"
+                            .formatted(name, remedy, Protection.ALLOW_OPEN));
+        }
     }
 
     /// Precedes the first change of the data.
-    void protect(Protection saved) throws IOException {
-        if (!requests.isEmpty() && protection.isWeakerThan(saved)) {
+    void protect(SavedAccess saved) throws IOException {
+        if (!requests.isEmpty() && saved.exceeds(protection)) {
             var password = UUID.randomUUID().toString();
             hasTemporary = true;
             call(

@@ -2,29 +2,40 @@ package io.minidote.migration.backup;
 
 import io.minidote.migration.load.Protection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// What the head of a backup tells about the access to the saved database.
 ///
-/// @param protection the strongest one of its shards
+/// @param protection the strongest one of its shards; empty in a backup of 0.8.0 or earlier
 /// @param usersDiffer whether its shards had different users
-record SavedAccess(Protection protection, boolean usersDiffer) {
+record SavedAccess(Optional<Protection> protection, boolean usersDiffer) {
 
+    private static final String CERTIFICATE = "CERTIFICATE";
     private static final String DIFFER = "USERS-DIFFER";
 
     /// @param head the clock of the backup, and the words of [#words]
     static SavedAccess read(String head) {
         var words = List.of(head.split(" "));
         return new SavedAccess(
-                Stream.of(Protection.values())
-                        .filter(each -> words.contains(each.name()))
-                        .reduce(Protection.OPEN, Protection.STRONGER),
+                Stream.of(Protection.Level.values())
+                        .filter(level -> words.contains(level.name()))
+                        .map(level -> new Protection(level, words.contains(CERTIFICATE)))
+                        .reduce(Protection::and),
                 words.contains(DIFFER));
     }
 
     /// Each has a space before it.
     String words() {
-        return (protection == Protection.OPEN ? "" : " " + protection)
+        return protection
+                        .map(it ->
+                                " " + it.level() + (it.needsCertificate() ? " " + CERTIFICATE : ""))
+                        .orElse("")
                 + (usersDiffer ? " " + DIFFER : "");
+    }
+
+    /// Whether a server would show more than the saved database may have shown.
+    boolean exceeds(Protection server) {
+        return protection.map(server::isWeakerThan).orElseGet(server::admitsStrangers);
     }
 }

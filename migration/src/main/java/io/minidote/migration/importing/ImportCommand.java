@@ -308,14 +308,14 @@ public final class ImportCommand implements Callable<Integer> {
     private void requireSafe(Sources sources, Shards shards) {
         var needed =
                 allowsOpen
-                        ? Protection.OPEN
+                        ? Protection.NONE
                         : sources.servers().stream()
                                 .map(SourceServer::protection)
-                                .reduce(Protection.OPEN, Protection.STRONGER);
+                                .reduce(Protection.NONE, Protection::and);
         for (var shard : shards.all()) {
             var name = "the node" + shard.owner().place();
             ServerClock.requireNotAhead(shard.connection(), name);
-            if (needed != Protection.OPEN) {
+            if (!needed.equals(Protection.NONE)) {
                 Protection.of(shard.target())
                         .require(needed, name, "Give the nodes a redis.password or users first");
             }

@@ -24,7 +24,7 @@ record ClientCheck(Access source, Pair pair) {
                     "the users %s differ between the old shards, and would get rights to other keys. Make them equal, or add --force to take the first version of each"
                             .formatted(differing));
         }
-        var needsLogin = needsLogin(source);
+        var before = protection(source);
         var needsCluster = hasClusterMode(source);
         var states = pair.to().states();
         for (var i = 0; i < states.size(); i++) {
@@ -35,10 +35,13 @@ record ClientCheck(Access source, Pair pair) {
                         shard.address(),
                         "the address leads to another database. Check shard.map and the load balancer");
             }
-            if (needsLogin && !needsLogin(client)) {
+            var after = protection(client);
+            if (after.isWeakerThan(before)) {
                 throw new Stopped(
-                        "the old database needs a login, but %s needs none. Give the new nodes a redis.password, or add --force"
-                                .formatted(shard.address()));
+                        "the old database needs a %s, but %s needs none. Give the new nodes a redis.password, or add --force"
+                                .formatted(
+                                        after.level() == before.level() ? "certificate" : "login",
+                                        shard.address()));
             }
             if (needsCluster && !hasClusterMode(client)) {
                 throw refusal(
@@ -67,9 +70,9 @@ record ClientCheck(Access source, Pair pair) {
         }
     }
 
-    private static boolean needsLogin(Access access) throws Stopped {
+    private static Protection protection(Access access) throws Stopped {
         try (var connection = access.connect()) {
-            return Protection.of(connection) == Protection.LOGIN;
+            return Protection.of(connection);
         } catch (IOException failed) {
             throw lost(access, failed);
         }
