@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the code of docs/web-sessions.md in a shop at two sites.
 @Tag("slow")
@@ -35,12 +37,16 @@ class WebSessionsPageTest {
 
     @AutoClose private final HttpClient browser = HttpClient.newHttpClient();
 
-    @Test
-    void expressKeepsACartAcrossSites() throws Exception {
+    /// With a limit of 0, each clock is too long for a cookie.
+    @ParameterizedTest
+    @ValueSource(strings = {"1024", "0"})
+    void expressKeepsACartAcrossSites(String limit) throws Exception {
         Program.NPM.require();
         Recipe.linkLibraries(folder);
         var code = Recipe.of(PAGE, "Express").code();
-        Files.writeString(folder.resolve("clock-cookie.js"), code.getFirst());
+        assertThat(code.getFirst()).contains("clock.length > 1024");
+        Files.writeString(
+                folder.resolve("clock-cookie.js"), code.getFirst().replace("1024", limit));
         Files.writeString(
                 folder.resolve("shop.js"),
                 Files.readString(Recipe.PROGRAMS.resolve("shop.js"))

@@ -3,6 +3,7 @@ package io.minidote.replica;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.broadcast.Topic;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.eviction.Eviction;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// The callback runs on the thread that has the response, and must not block it. That may be the
 /// caller's thread, before the call returns.
 public interface ReplicaAccess {
+
+    /// The present id of the replica.
+    ReplicaId replica();
 
     /// The newest published view.
     View view();

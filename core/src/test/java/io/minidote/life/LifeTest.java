@@ -133,7 +133,7 @@ class LifeTest implements LifeContext {
     @Test
     void aClockNamesTheWritesOfACopyOnlyIfAllPrecedeTheFork() {
         life.startOver("a copy", OptionalLong.of(5));
-        new Life(SELF, Release.ANNOUNCED, this).startOver("a copy", OptionalLong.of(4));
+        new Life(SELF, this).startOver("a copy", OptionalLong.of(4));
         assertThat(actions)
                 .map(it -> ((Action.StartOver) it).writes())
                 .containsExactly(Optional.of(WRITES), Optional.empty());

@@ -287,6 +287,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     @Override
+    public ReplicaId replica() {
+        return storage().replica();
+    }
+
+    @Override
     public Instant now() {
         var here = runtime;
         return here == null ? Instant.now() : here.loop.timeOfDay();

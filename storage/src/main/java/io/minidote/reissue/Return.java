@@ -346,7 +346,14 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
                 obstacle = Optional.empty();
                 var dots = lineage.reissuedDots(view, log);
                 present.origin =
-                        new OriginReissue(origin, common.get(), present.log, lineage, present.notes, dots, view);
+                        new OriginReissue(
+                                origin,
+                                common.get(),
+                                present.log,
+                                lineage,
+                                present.notes,
+                                dots,
+                                view);
             }
             var request = present.origin.request(batchUpdates);
             if (request.isPresent()) {

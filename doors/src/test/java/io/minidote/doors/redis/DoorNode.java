@@ -157,7 +157,8 @@ final class DoorNode implements ReplicaAccess {
                 : new Serving.NotYet("waiting for the others");
     }
 
-    ReplicaId replica() {
+    @Override
+    public ReplicaId replica() {
         return self;
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.ScriptHash;
+import io.minidote.codec.ClockText;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -52,6 +53,16 @@ class StrongCommandsTest {
     }
 
     @Test
+    void theClockOfTheLastUpdateNamesOneReplicaAndCoversTheOthers() throws IOException {
+        check(b, "SET before 1; INCR s:n", "+OK; :1");
+        doors.passSeconds(1);
+        check(c, "SET mark 1", "+OK");
+        var last = c.ask("MINIDOTE.CLOCK", "LAST").replace("\"", "");
+        assertThat(ClockText.parse(last).toString()).contains("c#1=").doesNotContain("b#1=");
+        check(b, "MINIDOTE.AFTER " + last + "; GET mark", "+OK; 1");
+    }
+
+    @Test
     void aRequestIdIsRefusedIfItCouldNotBeRemembered() throws IOException {
         check(c, "MINIDOTE.ONCE first INCR s:n", ":1");
         var large = "x".repeat((int) (Replicas.MEMORY / 64));
@@ -60,7 +71,9 @@ class StrongCommandsTest {
             c.ask("MINIDOTE.ONCE", "id" + i, "SET", "large", large, "GET");
         }
         for (var key : List.of("s:n", "n")) {
-            assertThat(c.ask("MINIDOTE.ONCE", "new", "INCR", key)).contains("dedup.window.time");
+            assertThat(c.ask("MINIDOTE.ONCE", "new", "INCR", key))
+                    .startsWith("-BUSY")
+                    .contains("dedup.window.time");
         }
         check(c, "MINIDOTE.ONCE first INCR s:n; GET s:n; GET n", ":1; 1; nil");
     }

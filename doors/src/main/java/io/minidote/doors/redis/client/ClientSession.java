@@ -58,8 +58,14 @@ public final class ClientSession {
     }
 
     /// MINIDOTE.CLOCK: the client's clock as text, which it can present at another replica. With
-    /// NODE it covers the replies to all clients of this node.
+    /// NODE it covers the replies to all clients of this node. With LAST it names only the latest
+    /// update of this replica; no replica shows that without the updates that precede it.
     public Answer clock(Request request) {
+        if (request.size() == 2 && request.keyword(1).equals("LAST")) {
+            var self = replica.replica();
+            var last = VectorClock.EMPTY.with(self, replica.view().clock().get(self));
+            return Answer.bulk(SessionToken.print(replica.shards(), last));
+        }
         if (request.size() == 2 && request.keyword(1).equals("NODE")) {
             saw(replica.view().clock());
         } else if (request.size() > 1) {

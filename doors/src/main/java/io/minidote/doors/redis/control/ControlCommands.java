@@ -108,10 +108,11 @@ public final class ControlCommands {
                                     .anywhere(),
                             Trait.FOR_SUBSCRIBERS),
                     MINIDOTE.flow(
-                            "minidote.clock [NODE]",
+                            "minidote.clock [NODE|LAST]",
                             Manner.READS_AT_ONCE,
                             "Returns the clock of everything this connection has seen and done, for "
-                                    + "use at another replica. NODE includes all other connections to this node.",
+                                    + "use at another replica. NODE includes all other connections to this node. "
+                                    + "LAST names only the latest update of this node, and is always short.",
                             clock((connection, request) -> connection.session().clock(request))),
                     MINIDOTE.flow(
                             "minidote.after clock|NOW [timeout-ms]",
