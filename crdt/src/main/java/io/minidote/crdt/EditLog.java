@@ -8,6 +8,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Edits.Entry;
 import io.minidote.crdt.Edits.Folded;
 import io.minidote.crdt.dots.OriginTotals.Base;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
@@ -181,6 +182,24 @@ final class EditLog implements Iterable<Entry>, Weighed {
         var lane = lane(from.replica());
         var raised = lane == null ? null : lane.raised(from.counter(), rank);
         return raised == null || raised == lane ? this : with(raised);
+    }
+
+    boolean hasUnseen(Original original) {
+        for (var lane : lanes) {
+            var share = original.past().share(lane.origin(), lane.sums().lowest, lane.sums().highest);
+            if (share == Original.Share.ALL) {
+                continue;
+            }
+            if (!original.saw(lane.last().dot())) {
+                return true;
+            }
+            for (var entries = lane.after(Folded.NOTHING); entries.hasNext(); ) {
+                if (!original.saw(entries.next().dot())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// The log without the entries up to a place.

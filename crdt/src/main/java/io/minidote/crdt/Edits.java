@@ -13,6 +13,7 @@ import io.minidote.crdt.Edits.Folded;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
@@ -215,6 +216,14 @@ final class Edits implements Weighed {
     boolean hasOthers(Predicate<Dot> saw) {
         return folded instanceof Folded.UpTo(_, var dot) && !saw.test(dot)
                 || stream().anyMatch(entry -> !saw.test(entry.dot));
+    }
+
+    /// The same for the edits that an original has not seen. Those of an origin are not passed one
+    /// by one if it has seen all, so that many edits are reissued in linear time.
+    boolean hasUnseen(Original original) {
+        return folded instanceof Folded.UpTo(_, var dot) && !original.saw(dot)
+                || settled.hasUnseen(original)
+                || open.hasUnseen(original);
     }
 
     /// The rank of the next edit below format level 8.

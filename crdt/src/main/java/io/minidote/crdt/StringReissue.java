@@ -56,7 +56,7 @@ final class StringReissue {
     }
 
     private boolean sawAllChanges(List<OriginTotals.Seen> seen) {
-        return !string.edits().hasOthers(original::saw)
+        return !string.edits().hasUnseen(original)
                 && Rivals.sawAll(string.adjusted().totals(), seen, original);
     }
 
@@ -64,7 +64,7 @@ final class StringReissue {
         var adjusted = string.adjusted();
         var shown = DotFun.newest(adjusted.assigned()).orElse(null);
         var verdict = Rivals.reset(adjusted, shown, seen, original);
-        var hasUnseenEdits = string.edits().hasOthers(original::saw);
+        var hasUnseenEdits = string.edits().hasUnseen(original);
         if (!hasUnseenEdits && (verdict == Rivals.Verdict.REISSUE || !adjusted.exists())) {
             return string.prepare(new Operation.Reset(), original.self());
         }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Quota;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.draft.Draft;
 import io.minidote.image.Images;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -61,6 +64,58 @@ class EditCostTest {
         assertThat(Images.length(StringValue.TYPE, Images.reloaded(StringValue.TYPE, string)))
                 .as("their image")
                 .isLessThan(4 * 30_000);
+    }
+
+    /// Runs a transaction at the newest format level, and reads its result.
+    private void run(ReplicaId origin, long millis, StringValue.Operation... operations) {
+        var first = next(origin).dot();
+        var seen = clock.cutTo(origin, first.counter() - 1);
+        var time = HybridTime.ofMillis(1_800_000_000_000L + millis);
+        var draft =
+                new Draft<>(
+                        string,
+                        string,
+                        origin,
+                        offset -> new Stamp(first.plus(offset), first, seen, time),
+                        VectorClock.EMPTY,
+                        Capability.NEWEST_LEVEL);
+        for (var i = 0; i < operations.length; i++) {
+            assertThat(draft.update(operations[i], i)).isInstanceOf(Prepared.Effect.class);
+            var _ = draft.view().bytes();
+        }
+        clock = clock.with(first.plus(operations.length));
+        string = draft.state();
+    }
+
+    @Test
+    void bitsWithTheirTimesTakeAtMostFiveBytes() {
+        for (var i = 1; i <= 10_000; i++) {
+            run(i % 2 == 0 ? A : B, i, new Edit.SetBit(random.nextInt(1_000), true));
+        }
+        assertThat(string.weight()).isLessThan(5 * 10_000);
+        assertThat(Images.reloaded(StringValue.TYPE, string)).isEqualTo(string);
+    }
+
+    /// The overwrite raises the append before it to its own time.
+    @Test
+    void aTransactionThatAppendsAndOverwritesAppliesNoEarlierEditAgain() {
+        var each =
+                allocated(
+                        3_000,
+                        i -> run(A, i, new Edit.Append(Bytes.of("x")), new Edit.SetBit(0, true)));
+        assertThat(each).isLessThan(20_000);
+    }
+
+    @Test
+    void editsOfTheNewestLevelAreNoLongerThanCountedOnes() {
+        var edit = new Edit.SetBit(7, true);
+        run(A, 0, edit);
+        var stamp = next(B);
+        stamp = new Stamp(stamp.dot(), stamp.first(), clock, HybridTime.ofMillis(1_900_000_000_000L));
+        var counted = new StringValue.Effect.Edited(edit, 2, List.of());
+        var out = new CausalWriter();
+        StringValue.TYPE.writeEffect(string.underRules(counted, stamp, Capability.NEWEST_LEVEL), out);
+        assertThat(out.toBytes().toArray()).containsExactly(7, 0, 3, 1, 7, 0);
     }
 
     @Test

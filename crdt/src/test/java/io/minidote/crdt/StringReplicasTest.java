@@ -338,6 +338,19 @@ class StringReplicasTest {
         assertThat(draft.state().value()).isEqualTo(Bytes.of("30"));
     }
 
+    /// Left out, it would let the increment return that it has replaced.
+    @Test
+    void aReissuedAssignmentThatLosesIsRefusedIfItHasUndoneIncrements() {
+        var a = at(increment(5));
+        var both = a.hears(Site.of(OTHER).does(assign("0"))).state;
+        var original = Originals.of(a.clock::contains, HybridTime.ZERO);
+        var seen = both.adjusted().totals().seen();
+        assertThat(both.again(new Effect.Assign(Bytes.of("1"), seen, true), original))
+                .isInstanceOf(Prepared.Refused.class);
+        assertThat(both.again(new Effect.Assign(Bytes.of("1"), seen), original))
+                .isEqualTo(Prepared.nothing());
+    }
+
     @Test
     void aReissuedAssignmentMustHaveSeenAllEdits() {
         var a = at(assign("abc"), append("d")).stable();
