@@ -32,7 +32,7 @@ class BrokenClocksTest {
     @Test
     void momentsFollowTheTimestamps() {
         checker(NO_TRACE)
-                .withOnly(Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS)
+                .withOnly(Feature.WRONG_CLOCKS)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -15,6 +15,7 @@ import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,20 +60,31 @@ class BrokenEdgesTest {
                 .notices(edgesJoinAs(Role.edge("s")));
     }
 
+    /// Its clock is hours behind at each such start.
     @Test
     void edgeThatStartsWithoutItsFloorIsNoticed() {
         checker("right time")
-                .withOnly(Feature.EDGES, Feature.WRONG_CLOCKS, Feature.MANY_SESSIONS)
+                .withOnly(Feature.EDGES, Feature.CRASHES, Feature.CUTS, Feature.MANY_SESSIONS)
                 .notices(
                         breakingEdges(real ->
                                 new Broken(real) {
-                                    @Override
-                                    Input input(Input input) {
-                                        return input instanceof Input.TimeFloorFound
-                                                ? new Input.Capture()
-                                                : input;
-                                    }
-                                }));
+                                    private Duration behind = Duration.ZERO;
+
+ @Override
+ public List<Action> step(List<Input> inputs) {
+   if (inputs.stream().anyMatch(Input.TimeFloorFound.class::isInstance)) { behind = Duration.ofHours(5); }
+   return super.step(inputs);
+ }
+
+ @Override
+ Input input(Input input) {
+   return switch (input) {
+     case Input.TimeFloorFound _ -> new Input.Capture();
+     case Input.Tick(var now, var clock) -> new Input.Tick(now, clock.minus(behind));
+     default -> input;
+   };
+ }
+ }));
     }
 
     /// That is the rule of a hub after a power loss with `log.sync = everysec`.

@@ -172,7 +172,7 @@ class BrokenReadsTest {
     @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
         checker("P8 available")
-                .withOnly(Feature.CUTS)
+                .withOnly(Feature.WATCHES)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.life.Permits;
+import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -97,6 +98,13 @@ final class BrokenReplicas {
 
     static Subject.Maker breaking(Function<Subject, Subject> how) {
         return (self, settings, saved) -> how.apply(Subject.real(self, settings, saved));
+    }
+
+    /// The same replicas of release 0.8.0. Later ones refuse an update that is concurrent with
+    /// their stable events, so a wrong stable clock leaves no difference there.
+    static Subject.Maker refusingNothing(Subject.Maker maker) {
+        return (self, settings, saved) ->
+                maker.make(self, settings.with(Release.LEVEL_SEVEN), saved);
     }
 
     /// A search for a seed in which the checker of `promise` notices a broken replica, without the

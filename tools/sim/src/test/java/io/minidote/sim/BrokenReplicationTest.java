@@ -67,7 +67,7 @@ class BrokenReplicationTest {
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
                 .withOnly(Feature.CUTS, Feature.MANY_SESSIONS)
-                .notices(
+                .notices(BrokenReplicas.refusingNothing(
                         breaking(real ->
                                 new Broken(real) {
                                     private View own = View.EMPTY;
@@ -119,7 +119,7 @@ class BrokenReplicationTest {
                                         }
                                         return super.step(all);
                                     }
-                                }));
+                                })));
     }
 
     /// The replica takes a broken connection for the end of a message that the link continues.

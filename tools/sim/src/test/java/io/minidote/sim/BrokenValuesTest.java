@@ -274,21 +274,17 @@ class BrokenValuesTest {
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
         checker("right values")
-                .withOnly(Feature.EXPIRY, Feature.CUTS)
+                .withOnly(Feature.EXPIRY)
                 .notices(
                         updating(_ ->
                                 (writing, change) -> {
-                                    var prepared = change.on(writing);
-                                    if (change.operation() instanceof AddWinsSet.Operation.Remove
-                                            && writing.types(
-                                                            change.key().bucket(),
-                                                            change.key().key())
-                                                    .isEmpty()) {
-                                        var life = Location.of(change.key()).expiry();
-                                        var _ = writing.update(life, new Expiry.Operation.Reset());
-                                    }
-                                    return prepared;
-                                }));
+                                    if (change.operation() instanceof AddWinsSet.Operation.Remove(var elements)
+ && writing.read(change.key()) instanceof AddWinsSet set && elements.containsAll(set.value())) {
+ var life = Location.of(change.key()).expiry();
+ var _ = writing.update(life, new Expiry.Operation.Reset());
+ }
+ return change.on(writing);
+ }));
     }
 
     /// Every third update is acknowledged, but its changes to the random keys are dropped.

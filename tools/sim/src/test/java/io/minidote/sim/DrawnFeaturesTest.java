@@ -129,7 +129,7 @@ class DrawnFeaturesTest {
     void aReplayThatDropsUnstableMetadataIsNoticed() {
         checker("P4 converge")
                 .withOnly(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS, Feature.FEW_OBJECTS)
-                .notices(
+                .notices(BrokenReplicas.refusingNothing(
                         BrokenReplicas.breaking(real ->
                                 new BrokenReplicas.Broken(real) {
                                     @Override
@@ -142,6 +142,6 @@ class DrawnFeaturesTest {
                                                         point.group(),
                                                         point.knownInGroup()));
                                     }
-                                }));
+                                })));
     }
 }

@@ -8,6 +8,7 @@ import io.minidote.transaction.Transaction;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -201,7 +202,7 @@ final class P10Identity extends Checker {
         return upTo;
     }
 
-    private TreeMap<Long, Long> listed(ReplicaId replica) {
+    private NavigableMap<Long, Long> listed(ReplicaId replica) {
         return listed.computeIfAbsent(replica, _ -> new TreeMap<>());
     }
 
