@@ -8,6 +8,8 @@ import io.minidote.local.LocalCluster;
 import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
+import io.minidote.local.NodePlace;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,21 +44,15 @@ class ApplicationsTest {
 
     @TempDir private static Path folder;
 
-    private static LocalCluster cluster;
+    private static ShardsInTest cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        var ports = FreePorts.find(4);
-        cluster =
-                LocalCluster.start(
-                        LocalCluster.places(folder, ports.subList(0, 2), ports.subList(2, 4)),
-                        List.of(),
-                        () -> {});
-        cluster.awaitServing();
+        cluster = ShardsInTest.cluster(folder, 2);
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         if (cluster != null) {
             cluster.close();
         }
@@ -81,8 +77,8 @@ class ApplicationsTest {
         program.require();
         removeKeys();
         Child.of("sh", SOURCES.resolve(name + ".sh").toString())
-                .and(Integer.toString(cluster.node(0).place().redisPort()))
-                .and(Integer.toString(cluster.node(1).place().redisPort()))
+                .and(Integer.toString(cluster.port(0, 0)))
+                .and(Integer.toString(cluster.port(0, 1)))
                 .with(
                         Map.of(
                                 "JAVA",
@@ -94,8 +90,8 @@ class ApplicationsTest {
     @Test
     void redisVlAndRedisPySearchAtTheOtherReplica() throws Exception {
         Child.of(Program.REDIS_VL.server(), SOURCES.resolve("search.py").toString())
-                .and(Integer.toString(cluster.node(0).place().redisPort()))
-                .and(Integer.toString(cluster.node(1).place().redisPort()))
+                .and(Integer.toString(cluster.port(0, 0)))
+                .and(Integer.toString(cluster.port(0, 1)))
                 .expect(0);
     }
 
@@ -141,9 +137,8 @@ class ApplicationsTest {
     }
 
     private static RedisClient client(int node, RedisProtocol protocol) {
-        var place = cluster.node(node).place();
         return RedisClient.builder()
-                .hostAndPort(place.host(), place.redisPort())
+                .hostAndPort(NodePlace.HOST, cluster.port(0, node))
                 .clientConfig(
                         DefaultJedisClientConfig.builder()
                                 .protocol(protocol)
@@ -154,9 +149,8 @@ class ApplicationsTest {
 
     /// Applications choose equal names for their locks, and some leave theirs behind.
     private static void removeKeys() {
-        var there = cluster.node(1).place();
-        try (var one = RedisClient.create(there.host(), cluster.node(0).place().redisPort());
-                var other = RedisClient.create(there.host(), there.redisPort())) {
+        try (var one = RedisClient.create(NodePlace.HOST, cluster.port(0, 0));
+                var other = RedisClient.create(NodePlace.HOST, cluster.port(0, 1))) {
             one.flushAll();
             await().atMost(Duration.ofMinutes(1)).until(() -> other.dbSize() == 0);
         }
@@ -165,12 +159,11 @@ class ApplicationsTest {
     /// A client with a local cache keeps what it reads, and hears of changes at the other replica.
     @Test
     void theLocalCacheOfJedisHearsOfChanges() {
-        var there = cluster.node(1).place();
         var config = DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build();
-        try (var writer = RedisClient.create(there.host(), cluster.node(0).place().redisPort());
+        try (var writer = RedisClient.create(NodePlace.HOST, cluster.port(0, 0));
                 var reader =
                         RedisClient.builder()
-                                .hostAndPort(there.host(), there.redisPort())
+                                .hostAndPort(NodePlace.HOST, cluster.port(0, 1))
                                 .clientConfig(config)
                                 .cacheConfig(CacheConfig.builder().build())
                                 .build()) {

@@ -115,7 +115,7 @@ class BackupTest {
         settings.put(Setting.REDIS_PORT.key(), "0");
         settings.put(Setting.PEER_PORT.key(), FreePorts.find(1).getFirst().toString());
         more.forEach((setting, value) -> settings.put(setting.key(), value));
-        return Server.open(Configuration.load(folder, Optional.empty(), Map.of(), settings));
+        return Server.open(NodeInTest.configuration(folder, settings));
     }
 
     private static RespConnection connect(Server server) throws IOException {

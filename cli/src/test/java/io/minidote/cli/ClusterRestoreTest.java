@@ -61,7 +61,7 @@ class ClusterRestoreTest {
             settings.put(Setting.JOIN.key(), "127.0.0.1:" + ports.getFirst());
         }
         more.forEach((setting, value) -> settings.put(setting.key(), value));
-        return Server.open(Configuration.load(folder, Optional.empty(), Map.of(), settings));
+        return Server.open(NodeInTest.configuration(folder, settings));
     }
 
     private static RespConnection connect(Server server) throws IOException {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.util.SafeEncoder;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Three nodes in processes of their own, and Jedis before them.
+/// Three nodes, and Jedis before them.
 @Tag("slow")
 class ClusterTest {
 
@@ -33,21 +34,15 @@ class ClusterTest {
 
     @TempDir private static Path folder;
 
-    private static LocalCluster cluster;
+    private static ShardsInTest cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        var ports = FreePorts.find(6);
-        cluster =
-                LocalCluster.start(
-                        LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6)),
-                        List.of("--test-faults"),
-                        () -> {});
-        cluster.awaitServing();
+        cluster = ShardsInTest.cluster(folder, 3);
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         cluster.close();
     }
 
@@ -91,7 +86,7 @@ class ClusterTest {
     @Test
     void resp3Works() {
         var config = DefaultJedisClientConfig.builder().resp3().timeoutMillis(20_000).build();
-        var address = new HostAndPort("127.0.0.1", cluster.node(2).place().redisPort());
+        var address = new HostAndPort("127.0.0.1", cluster.port(0, 2));
         try (var jedis = new Jedis(address, config)) {
             jedis.sadd("resp3", "a", "b");
             assertThat(jedis.smembers("resp3")).containsExactlyInAnyOrder("a", "b");
@@ -113,12 +108,12 @@ class ClusterTest {
 
     @Test
     void statusShowsTheIdOfTheNode() {
-        var port = Integer.toString(cluster.node(1).place().redisPort());
+        var port = Integer.toString(cluster.port(0, 1));
         var said = Said.by("status", "--at", port);
         assertThat(said.exitCode()).isEqualTo(0);
-        assertThat(said.out()).startsWith("n2#").contains(" serves; cluster ", "\nn1#", "\nn3#");
+        assertThat(said.out()).startsWith("s1-b#").contains(" serves; cluster ", "\ns1-a#", "\ns1-c#");
         var json = JsonMapper.shared().readTree(Said.by("status", "--json", "--at", port).out());
-        assertThat(json.get("replica").stringValue()).startsWith("n2#");
+        assertThat(json.get("replica").stringValue()).startsWith("s1-b#");
         var members = Said.by("members", "--at", port);
         assertThat(members.exitCode()).isEqualTo(0);
         assertThat(members.out().lines()).hasSize(4);
@@ -130,33 +125,8 @@ class ClusterTest {
         assertThat(wrong.err()).contains("'dance'", "members");
     }
 
-    @Test
-    void logOfARunningNodeCanBeInspected() {
-        try (var jedis = jedis(0)) {
-            jedis.sadd("inspected", "what I wrote");
-        }
-        var said = Said.by("inspect", "log", folder.resolve("n1").toString());
-        assertThat(said.exitCode()).as(said.out()).isEqualTo(0);
-        assertThat(said.out()).contains("set_aw inspected", "what I wrote");
-    }
-
-    @Test
-    void dataDirectoryOfARunningNodeIsRefused() {
-        var said =
-                Said.by(
-                        "serve",
-                        "--node-name",
-                        "n1",
-                        "--data-dir",
-                        folder.resolve("n1").toString(),
-                        "--redis-port",
-                        "0");
-        assertThat(said.exitCode()).isEqualTo(ExitCode.DATA_REFUSED.number());
-        assertThat(said.err()).contains("in use", "pid " + cluster.node(0).pid());
-    }
-
     private static Jedis jedis(int node) {
-        return new Jedis("127.0.0.1", cluster.node(node).place().redisPort(), 20_000);
+        return new Jedis("127.0.0.1", cluster.port(0, node), 20_000);
     }
 
     private static ProtocolCommand command(String name) {

@@ -230,7 +230,7 @@ class EarlyLoginTest {
         settings.putAll(Map.of("redis.port", "0", "http.port", "0", "node.name", "n" + node));
         settings.put("peer.port", peerPorts.get(node).toString());
         settings.put("data.dir", folder.resolve("n" + node).toString());
-        return Configuration.load(folder, Optional.empty(), Map.of(), settings);
+        return NodeInTest.configuration(folder, settings);
     }
 
     private BufferedReader send(InetSocketAddress door, String requests) throws IOException {

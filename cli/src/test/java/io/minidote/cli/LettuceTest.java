@@ -16,6 +16,8 @@ import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import java.util.Map;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,25 +44,19 @@ class LettuceTest {
 
     private static final RedisClient client = RedisClient.create();
 
-    private static LocalCluster cluster;
+    private static ShardsInTest cluster;
     private static StatefulRedisConnection<String, String> here;
     private static StatefulRedisConnection<String, String> there;
 
     @BeforeAll
     static void start() throws Exception {
-        var ports = FreePorts.find(4);
-        cluster =
-                LocalCluster.start(
-                        LocalCluster.places(folder, ports.subList(0, 2), ports.subList(2, 4)),
-                        List.of(),
-                        () -> {});
-        cluster.awaitServing();
+        cluster = ShardsInTest.cluster(folder, 2);
         here = client.connect(address(0).build());
         there = client.connect(address(1).build());
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         client.shutdown();
         cluster.close();
     }
@@ -68,7 +64,7 @@ class LettuceTest {
     private static RedisURI.Builder address(int node) {
         return RedisURI.builder()
                 .withHost("127.0.0.1")
-                .withPort(cluster.node(node).place().redisPort())
+                .withPort(cluster.port(0, node))
                 .withTimeout(SOON);
     }
 
@@ -187,8 +183,9 @@ class LettuceTest {
         try (var hearing = client.connectPubSub(address(1).build())) {
             var heard = heard(hearing, "afterwards");
             there.sync().set("kept", "yes");
-            cluster.node(1).stop(SOON);
-            cluster.restart(1).awaitServing(SOON);
+            cluster.stop(0, 1);
+            cluster.start(0, 1, Map.of());
+            cluster.awaitServing();
             assertThat(there.sync().get("kept")).isEqualTo("yes");
             await().atMost(SOON)
                     .until(() -> {

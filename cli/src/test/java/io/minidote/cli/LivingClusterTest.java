@@ -191,6 +191,29 @@ class LivingClusterTest extends LivingCluster {
         }
     }
 
+    @Test
+    void logOfARunningNodeCanBeInspected() {
+        assertThat(cluster.node(0).probe("SADD", "inspected", "what I wrote").number()).isOne();
+        var said = Said.by("inspect", "log", folder.resolve("n1").toString());
+        assertThat(said.exitCode()).as(said.out()).isEqualTo(0);
+        assertThat(said.out()).contains("set_aw inspected", "what I wrote");
+    }
+
+    @Test
+    void dataDirectoryOfARunningNodeIsRefused() {
+        var said =
+                Said.by(
+                        "serve",
+                        "--node-name",
+                        "n1",
+                        "--data-dir",
+                        folder.resolve("n1").toString(),
+                        "--redis-port",
+                        "0");
+        assertThat(said.exitCode()).isEqualTo(ExitCode.DATA_REFUSED.number());
+        assertThat(said.err()).contains("in use", "pid " + cluster.node(0).pid());
+    }
+
     private static boolean isMember(JsonNode member) {
         return member.get("state").stringValue().equals("member");
     }

@@ -28,11 +28,7 @@ record NodeInTest(Server server) implements AutoCloseable {
         all.putIfAbsent("peer.port", FreePorts.find(1).getFirst().toString());
         all.putIfAbsent("redis.port", "0");
         all.putIfAbsent("http.port", "off");
-        var node =
-                new NodeInTest(
-                        Server.open(
-                                Configuration.load(
-                                        data.getParent(), Optional.empty(), Map.of(), all)));
+        var node = new NodeInTest(Server.open(configuration(data.getParent(), all)));
         try (var connection = node.connect()) {
             await().pollInterval(Duration.ofMillis(10))
                     .atMost(PATIENCE)
@@ -42,6 +38,15 @@ record NodeInTest(Server server) implements AutoCloseable {
             node.close();
             throw failed;
         }
+    }
+
+    /// The settings of a test's node. Unless they name a size, its log has small segments: a start
+    /// fills two with zeros, and at the default size that is most of its work.
+    static Configuration configuration(Path folder, Map<String, String> settings)
+            throws IOException {
+        var all = new TreeMap<>(settings);
+        all.putIfAbsent("log.segment.bytes", "17MiB");
+        return Configuration.load(folder, Optional.empty(), Map.of(), all);
     }
 
     int port() {

@@ -399,6 +399,7 @@ class ReleasedDataTest {
         var all = new TreeMap<>(settings);
         // Scripts read all data, which takes long on a busy machine.
         all.put("script.timeout", "60 s");
+        all.put("log.segment.bytes", "64MiB"); // the default, with which the samples were written
         return NodeInTest.serving(data, all);
     }
 

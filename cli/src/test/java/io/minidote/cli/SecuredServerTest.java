@@ -60,7 +60,7 @@ class SecuredServerTest {
         var settings = new TreeMap<>(more);
         settings.put("data.dir", folder.resolve("data").toString());
         settings.put("redis.port", "0");
-        return Server.open(Configuration.load(folder, Optional.empty(), Map.of(), settings));
+        return Server.open(NodeInTest.configuration(folder, settings));
     }
 
     private String file(String name, String text) throws IOException {

@@ -57,15 +57,25 @@ final class ShardsInTest implements AutoCloseable {
     /// Starts all nodes, and waits until they serve.
     static ShardsInTest serving(Path folder, int shards, int sites, Map<String, String> shared)
             throws IOException {
-        var all = new ShardsInTest(folder, shards, sites, shared);
+        return new ShardsInTest(folder, shards, sites, shared).startAll();
+    }
+
+    /// The same for a cluster without shards. Its nodes are the sites of shard 0.
+    static ShardsInTest cluster(Path folder, int nodes) throws IOException {
+        var cluster = new ShardsInTest(folder, 1, nodes, Map.of());
+        cluster.dropShards();
+        return cluster.startAll();
+    }
+
+    private ShardsInTest startAll() throws IOException {
         try {
             for (var i = 0; i < shards * sites; i++) {
-                all.start(i / sites, i % sites, Map.of());
+                start(i / sites, i % sites, Map.of());
             }
-            all.awaitServing();
-            return all;
+            awaitServing();
+            return this;
         } catch (IOException | RuntimeException failed) {
-            all.close();
+            close();
             throw failed;
         }
     }
@@ -123,7 +133,7 @@ final class ShardsInTest implements AutoCloseable {
         all.putAll(changed);
         running.put(
                 name(shard, site),
-                Server.open(Configuration.load(folder, Optional.empty(), Map.of(), all)));
+                Server.open(NodeInTest.configuration(folder, all)));
     }
 
     void stop(int shard, int site) {

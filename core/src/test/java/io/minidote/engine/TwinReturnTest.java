@@ -35,12 +35,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs a random history twice. In one twin the partition heals. In the other the node that was cut
 /// off is forgotten, and returns. Each key that differs in the end must be listed or noted.
+@Tag("slow")
 class TwinReturnTest {
 
     private static final int SEEDS = Integer.getInteger("minidote.twins", 8);

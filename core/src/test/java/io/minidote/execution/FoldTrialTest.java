@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.minidote.execution.FoldTrial.Reached;
 import io.minidote.execution.FoldTrial.Rules;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Folding the totals of retired replicas changes no value and no comparison.
+@Tag("slow")
 class FoldTrialTest {
 
     private static final int HISTORIES = Integer.getInteger("minidote.histories", 200);

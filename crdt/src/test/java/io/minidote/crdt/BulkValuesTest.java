@@ -36,10 +36,12 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Effects that carry whole values in bulk give the states and digests of ordinary effects, and of
 /// a merge.
+@Tag("slow")
 class BulkValuesTest {
 
     private static final int BULK = Capability.OLDEST_LEVEL;

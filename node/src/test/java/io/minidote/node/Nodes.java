@@ -37,7 +37,7 @@ public final class Nodes implements AutoCloseable {
     private final List<PeerAddress> addresses = new ArrayList<>();
     private final MemoryNetwork network = new MemoryNetwork();
     private final TreeMap<String, Node> running = new TreeMap<>();
-    private Configuration common = Configuration.defaults();
+    private Configuration common = Configuration.defaults().with(Setting.LOG_SEGMENT_BYTES, 16L << 20);
 
     public Nodes(Path folder, String... names) {
         this.folder = folder;
@@ -56,8 +56,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     Configuration configuration(String name) {
-        return common.with(Setting.LOG_SEGMENT_BYTES, 16L << 20)
-                .with(Setting.TEST_FAULTS, true)
+        return common.with(Setting.TEST_FAULTS, true)
                 .with(Setting.NODES, addresses)
                 .with(Setting.NODE_NAME, name)
                 .with(Setting.DATA_DIR, data(name));
