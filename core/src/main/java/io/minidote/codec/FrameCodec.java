@@ -426,7 +426,7 @@ public final class FrameCodec {
     static DataType<?, ?, ?> readType(CausalReader in) {
         var start = in.position();
         var number = (int) in.readVarint(Integer.MAX_VALUE, "a data type's number");
-        var type = DataTypes.numbered(number);
+        var type = DataTypes.stored(number);
         if (type.isEmpty()) {
             throw in.malformed(start, "a known data type", "number " + number);
         }

@@ -1,8 +1,10 @@
 package io.minidote.engine;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.Stability;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -15,6 +17,8 @@ import io.minidote.engine.write.Writer;
 import io.minidote.execution.Expired;
 import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.NewNames;
+import io.minidote.execution.NewValues;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.life.Work;
 import io.minidote.state.ExpiryFront;
 import io.minidote.state.ExpiryHold;
@@ -205,6 +209,35 @@ final class ExpiryCollector implements ExpiredKeys {
         expired.removeIf(each -> context.state.slot(each.location()).lives());
         count(expired);
         return true;
+    }
+
+    /// Removes the content whose place the new values of a peer take, before they are applied: see
+    /// [NewValues].
+    void makeWayFor(Tagged<Transaction> tagged) {
+        var now = context.time.expiry();
+        var isLate = context.settings.expiring().mayLackLives(context.stability.time(), now);
+        var displaced = NewValues.displaced(context.state, tagged, isLate, now);
+        if (!displaced.isEmpty()) {
+            var expired = displaced.stream().filter(it -> mayEmpty(it.location())).toList();
+            if (!expired.isEmpty()) {
+                writer.collect(expired);
+                count(expired);
+            }
+        }
+        var beaten = NewValues.beatenByDocuments(context.state, tagged, this::mayEmpty);
+        if (!beaten.isEmpty()) {
+            var _ = writer.commitUnasked(beaten, TransactionBuilder::giveWay);
+        }
+    }
+
+    private boolean mayEmpty(Location key) {
+        var state = context.state;
+        return Capability.WHOLE_VALUES.isIn(state.level())
+                && context.may(Work.DECIDE)
+                && !key.isReserved()
+                && !state.isFilling()
+                && !state.isImporting(context.time.expiry())
+                && !state.strong().covers(key.bucket(), key.key());
     }
 
     /// The group changes no key before its rule is in force.

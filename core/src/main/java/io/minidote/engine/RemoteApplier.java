@@ -33,6 +33,7 @@ final class RemoteApplier {
     private final RemovalHandler removalHandler;
     private final PeerReports peerReports;
     private final Evictor evictor;
+    private final ExpiryCollector expiries;
     private final BriefFrames briefs;
 
     /// Number of frames beyond `limit.transaction`. Frames behind a lost message, or without room
@@ -60,6 +61,7 @@ final class RemoteApplier {
             RemovalHandler removalHandler,
             PeerReports peerReports,
             Evictor evictor,
+            ExpiryCollector expiries,
             FaultHandler faults,
             StrongHandler strong,
             Lender lender) {
@@ -67,6 +69,7 @@ final class RemoteApplier {
         this.strong = strong;
         this.lender = lender;
         this.evictor = evictor;
+        this.expiries = expiries;
         this.context = context;
         this.removalHandler = removalHandler;
         this.peerReports = peerReports;
@@ -265,7 +268,7 @@ final class RemoteApplier {
         }
         Receipt receipt;
         try {
-            receipt = context.broadcast.receive(arrival, mayWait(), this::deliver);
+            receipt = context.broadcast.receive(afterExpiries(arrival), mayWait(), this::deliver);
         } catch (FrameReservation.Missing missing) {
             dropFor(missing);
             return false;
@@ -287,6 +290,16 @@ final class RemoteApplier {
             }
         }
         return receipt == Receipt.DELIVERED || receipt == Receipt.WAITING;
+    }
+
+    /// Decodes an arrival, and removes the content that has to go before its transaction.
+    private Arrival<Transaction> afterExpiries(Arrival<Transaction> arrival) {
+        var decoded =
+                arrival.read().isPresent()
+                        ? arrival
+                        : context.broadcast.read(List.of(arrival.frame())).getFirst();
+        decoded.read().ifPresent(read -> expiries.makeWayFor(read.tagged()));
+        return decoded;
     }
 
     /// Maximum bytes of waiting transactions. Leaves room for the transactions that they wait for,

@@ -155,6 +155,7 @@ public final class Replica {
                         removalHandler,
                         peerReports,
                         writer.evictor,
+                        expiryCollector,
                         faultHandler,
                         strongHandler,
                         lender);

@@ -9,7 +9,6 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.StringValue;
 import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Slot;
 import io.minidote.transaction.Effect;
@@ -79,7 +78,7 @@ final class ConcurrentRemovals {
 
     private void judge(NamedChange change) {
         var name = change.name();
-        var slot = present(change);
+        var slot = change.objectsIn(state.slot(change.location()));
         var exists = slot.showsAny(false, HybridTime.ZERO);
         archived.judge(name, exists && !slot.lives());
         if (change.until().isPresent() && !slot.lives() && archived.mayBePersistent(name)) {
@@ -104,19 +103,6 @@ final class ConcurrentRemovals {
 
     private static String kept(long until) {
         return ", and it expires at " + Instant.ofEpochMilli(until);
-    }
-
-    /// The objects of a key, or the string and the lives of a field.
-    private Slot present(NamedChange change) {
-        var slot = state.slot(change.location());
-        if (change.field().isEmpty()) {
-            return slot;
-        }
-        var map = slot.get(RecursiveResetMap.TYPE);
-        var field = change.field().get();
-        return Slot.EMPTY
-                .with(StringValue.TYPE, map.get(new Field<>(field, StringValue.TYPE)))
-                .with(Expiry.TYPE, map.get(new Field<>(field, Expiry.TYPE)));
     }
 
     private boolean hasSeenContent(Slot slot) {

@@ -52,6 +52,9 @@ final class ExpiryRules {
     /// The keys whose removal leaves no life behind.
     Predicate<OpenKey> dropsLife = _ -> false;
 
+    /// The keys at which new values need a mark: see [NewValues].
+    Predicate<OpenKey> marks = _ -> false;
+
     /// The key whose string the latest operation has assigned, if its time to live is yet to be
     /// kept. Most assignments are followed by a new one.
     private @Nullable OpenKey assigned;
@@ -118,9 +121,9 @@ final class ExpiryRules {
             clear(key);
         }
         var prepared =
-                view == null && !key.newest.fieldsLive() && !isAboutLife(operation)
-                        ? keys.change(key, type, operation)
-                        : changeVisible(key, type, operation);
+                marks.test(key) && Slot.expires(type)
+                        ? changeMarking(key, type, operation)
+                        : change(key, type, operation);
         if (wasBegun || prepared instanceof Prepared.Effect<E>) {
             if (key.isSpared && !wasBegun && hasEnded(key) && outlives.test(key)) {
                 say(key, new Expiry.Operation.Free(Optional.empty()));
@@ -136,6 +139,50 @@ final class ExpiryRules {
             keys.next = place;
         }
         return prepared;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Prepared<E> change(
+            OpenKey key, DataType<S, O, E> type, O operation) {
+        return view == null && !key.newest.fieldsLive() && !isAboutLife(operation)
+                ? keys.change(key, type, operation)
+                : changeVisible(key, type, operation);
+    }
+
+    /// Marks a new value in a field at once, and one at the key when the request ends. An assigned
+    /// string has its own time.
+    private <S extends Crdt<S, O, E>, O, E> Prepared<E> changeMarking(
+            OpenKey key, DataType<S, O, E> type, O operation) {
+        var creates = !(operation instanceof StringValue.Operation.Assign) && types(key).isEmpty();
+        var field =
+                type == RecursiveResetMap.TYPE
+                        ? NewValues.field(key.view(RecursiveResetMap.TYPE).at(time), operation)
+                        : null;
+        var prepared = change(key, type, operation);
+        if (prepared instanceof Prepared.Effect<E>(var effect)) {
+            key.isNew |= creates || NewValues.assigns(effect);
+        }
+        if (field != null && key.isBegun && !(prepared instanceof Prepared.Refused<E>)) {
+            new FieldLives(key.view(RecursiveResetMap.TYPE))
+                    .mark(field, keys.start().time(), self())
+                    .ifPresent(mark -> {
+                        var _ = keys.change(key, RecursiveResetMap.TYPE, mark);
+                    });
+        }
+        return prepared;
+    }
+
+    /// Marks the value of a key if it is new, after the other changes of its life. The mark
+    /// replaces the life that the request has seen, so that is given again.
+    void markIfNew(OpenKey key) {
+        var said = said(key);
+        var keeps = said instanceof Expiry.Operation.Free free && free.since().isPresent();
+        if (!key.isNew && !keeps || !marks.test(key) || key.isLeftEmpty(time)) {
+            return;
+        }
+        if (said == null && key.seen.lives()) {
+            say(key, keeping(key));
+        }
+        say(key, new Expiry.Operation.Begin());
     }
 
     private ReplicaId self() {
@@ -222,6 +269,20 @@ final class ExpiryRules {
         }
     }
 
+    /// Resets the content at a key that clients don't see.
+    void clearHidden(OpenKey key) {
+        keepLife();
+        if (!key.isBegun) {
+            clear(key);
+        }
+        var shown = types(key);
+        for (var type : key.seen.expiring()) {
+            if (type != Expiry.TYPE && !shown.contains(type)) {
+                reset(key, type);
+            }
+        }
+    }
+
     /// Removes the rest at a key at which clients see nothing. A time to live that this request has
     /// set remains, because it belongs to the new content.
     private void clear(OpenKey key) {
@@ -260,7 +321,7 @@ final class ExpiryRules {
             assigned = null;
         }
         keepLife();
-        if (life instanceof Expiry.Operation.Reset && !lives(key)
+        if (life instanceof Expiry.Operation.Reset && (!lives(key) || isOnlyMarked(key))
                 || keeps && (lives(key) || said(key) != null)) {
             return Prepared.nothing(); // nearly always
         }
@@ -287,6 +348,13 @@ final class ExpiryRules {
     private static boolean lives(OpenKey key) {
         var draft = key.draft(Expiry.TYPE);
         return draft == null ? key.newest.lives() : !draft.state().lives().isEmpty();
+    }
+
+    /// Whether a key has no time to live, but the mark of an earlier request.
+    private static boolean isOnlyMarked(OpenKey key) {
+        return key.draft(Expiry.TYPE) == null
+                && key.seen.get(Expiry.TYPE).onlyMarks()
+                && key.newest.get(Expiry.TYPE).onlyMarks();
     }
 
     /// Whether an assignment has to keep a key's time to live: it alone does not change that. An

@@ -79,8 +79,13 @@ final class KeyMerge {
         if (losing.isPresent() && losing.get().count() > 0) { // also after a refusal
             losing = losing.map(LostWrites::tentative);
         }
-        var left = without(here, there, mine);
-        var right = without(there, here, theirs);
+        var ours = without(here, there, mine);
+        var others = without(there, here, theirs);
+        var conflicts =
+                new ReplacementConflicts(
+                        location, here, losing, ReplacementConflicts.Listener.NONE);
+        var left = conflicts.beforeMerge(ours, mine, others, theirs);
+        var right = conflicts.beforeMerge(others, theirs, ours, mine);
         losing.ifPresent(writes -> noteDeletions(writes, location, here, mine, right));
         var merged = right;
         for (var i = 0; i < right.size(); i++) {
@@ -91,19 +96,14 @@ final class KeyMerge {
                 merged = merge(location.object(left.type(i)), left, mine, right, merged);
             }
         }
+        merged = conflicts.afterMerge(merged, mine, theirs);
         losing.ifPresent(writes -> keep(location, writes));
         return merged;
     }
 
     /// The objects of one side after the deletions of the other side that it has not seen.
     private static Slot without(Slot slot, Slot other, VectorClock seen) {
-        var rest = slot;
-        if (!other.get(Deletions.TYPE).allSeen(seen::contains)) {
-            for (var type : slot.expiring()) {
-                rest = rest.without(type);
-            }
-        }
-        return rest;
+        return other.get(Deletions.TYPE).allSeen(seen::contains) ? slot : slot.emptied();
     }
 
     private <S extends Crdt<S, O, E>, O, E> Slot merge(

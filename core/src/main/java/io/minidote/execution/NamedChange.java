@@ -62,6 +62,17 @@ record NamedChange(
         };
     }
 
+    /// The objects of its key, or the string and the lives of its field.
+    Slot objectsIn(Slot slot) {
+        if (field.isEmpty()) {
+            return slot;
+        }
+        var map = slot.get(RecursiveResetMap.TYPE);
+        return Slot.EMPTY
+                .with(StringValue.TYPE, map.get(new Field<>(field.get(), StringValue.TYPE)))
+                .with(Expiry.TYPE, map.get(new Field<>(field.get(), Expiry.TYPE)));
+    }
+
     long key() {
         return NewNames.name(location);
     }
@@ -76,7 +87,8 @@ record NamedChange(
     }
 
     boolean changesLife() {
-        return type == Expiry.TYPE || type == Deletions.TYPE;
+        return type == Expiry.TYPE && !(effect instanceof Expiry.Operation.Begin)
+                || type == Deletions.TYPE;
     }
 
     /// The end of the life that it gives, if it gives one.

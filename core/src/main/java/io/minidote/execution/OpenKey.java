@@ -7,6 +7,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.draft.Draft;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
@@ -77,6 +78,15 @@ public final class OpenKey {
 
     /// Whether it is strong, and the request adds to it without the group: see [StrongWrites].
     boolean isSpared;
+
+    /// Whether the request creates or assigns its value, and has to mark that: see [NewValues].
+    boolean isNew;
+
+    /// How the request replaces its whole value; null if that needs no record.
+    Replacements.@Nullable Operation replacement;
+
+    /// Whether the result of that replacement was empty.
+    boolean isReplacedByNothing;
 
     /// Whether [OpenKeys] keeps it, and the key that it has kept next.
     boolean isKept;

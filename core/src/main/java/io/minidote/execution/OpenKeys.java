@@ -106,6 +106,8 @@ final class OpenKeys implements IntFunction<Stamp> {
         for (var key = first; key != null; key = key.next) {
             key.drafts = null;
             key.isBegun = false;
+            key.isNew = false;
+            key.replacement = null;
         }
     }
 

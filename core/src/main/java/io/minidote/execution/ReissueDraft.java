@@ -187,9 +187,7 @@ public final class ReissueDraft {
                 effects.add(new Effect<>(effect.offset(), effect.key(), reissued));
                 var after = slot.with(type, slot.get(type).apply(reissued, stamp));
                 if (type == Deletions.TYPE) {
-                    for (var emptied : after.expiring()) {
-                        after = after.without(emptied);
-                    }
+                    after = after.emptied();
                 }
                 slots.put(location, after);
             }
@@ -202,6 +200,9 @@ public final class ReissueDraft {
         var type = effect.key().type();
         if (Upgrade.isAnnouncement(effect.key())) {
             return Prepared.nothing(); // it concerns the forgotten replica itself
+        }
+        if (effect.isRemark()) {
+            return Prepared.nothing(); // the updates that it was meant for have become stable
         }
         if (state.move().hasMoved()) {
             return Prepared.refused(state.move().obstacle().orElseThrow());

@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
@@ -11,6 +12,7 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.NamedRequest;
@@ -113,6 +115,25 @@ public final class TransactionBuilder implements Writing {
     /// @param unopposed covers these events
     public void markUnopposed(VectorClock unopposed) {
         keys.unopposed = unopposed;
+    }
+
+    /// Has it mark its new values: see [NewValues]. An interactive transaction also lacks the lives
+    /// that have arrived since it began.
+    public void markNewValues(boolean mayLackLives) {
+        if ((mayLackLives || view != null) && Capability.WHOLE_VALUES.isIn(level())) {
+            rules.marks = key -> (mayLackLives || key.newest.lives()) && mayBeOpposed(key);
+        }
+    }
+
+    /// Whether the rules for whole values apply to a key: clients elsewhere may write it meanwhile.
+    boolean mayBeOpposed(OpenKey key) {
+        var at = key.location;
+        return keys.unopposed.isEmpty()
+                && !isLoad()
+                && !isImport()
+                && !base.isFilling()
+                && !at.isReserved()
+                && !base.strong().covers(at.bucket(), at.key());
     }
 
     /// Makes it a section of a transaction that has earlier requests.
@@ -276,7 +297,10 @@ public final class TransactionBuilder implements Writing {
         if (Upgrade.isAnnouncement(key)) {
             return Prepared.refused("the bucket " + Upgrade.BUCKET + " is not for clients");
         }
-        var replaced = base.strong().isEmpty() ? null : strongWrites().replace(key, operation);
+        var replaced =
+                base.strong().isEmpty() || key.type() == Replacements.TYPE
+                        ? null
+                        : strongWrites().replace(key, operation);
         if (replaced != null) {
             return replaced;
         }
@@ -295,6 +319,10 @@ public final class TransactionBuilder implements Writing {
             } else {
                 steps = new Step<>(key, operation, count, steps);
             }
+        }
+        if (operation instanceof Replacements.Operation replacement) {
+            new ReplacementDraft(this, open).declare(replacement);
+            return Prepared.nothing();
         }
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);
@@ -361,6 +389,12 @@ public final class TransactionBuilder implements Writing {
         rules.endLife(keys.open(location.bucket(), location.key()));
     }
 
+    /// Removes keys and their times to live, and spares concurrent updates. It must not share its
+    /// transaction.
+    public void giveWay(List<Location> locations) {
+        locations.forEach(at -> rules.evict(keys.open(at.bucket(), at.key())));
+    }
+
     /// Removes a key and its time to live. It must not share its transaction.
     public void evict(Location location) {
         var key = keys.open(location.bucket(), location.key());
@@ -380,6 +414,10 @@ public final class TransactionBuilder implements Writing {
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null) {
                 rules.end(key);
+                rules.markIfNew(key);
+            }
+            if (key.replacement != null) {
+                new ReplacementDraft(this, key).end(key.replacement);
             }
         }
         effects = keys.close();
@@ -431,6 +469,14 @@ public final class TransactionBuilder implements Writing {
                 .leavesAsItIs(
                         () -> keys.open(key.bucket(), key.key()).newest.get(key.type()),
                         effect.effect());
+    }
+
+    /// See [io.minidote.state.Slot#hides].
+    public boolean hides(Effect<?, ?, ?> effect) {
+        var key = effect.key();
+        return key.type() == Expiry.TYPE
+                ? keys.open(key.bucket(), key.key()).newest.hides(effect)
+                : effect.isRemark();
     }
 
     /// The increase of the data's weight.

@@ -14,6 +14,7 @@ import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
@@ -44,7 +45,10 @@ import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -430,9 +434,14 @@ public final class WorkingState implements BaseState {
     /// Applies effects. Those that follow each other at one key read and write its record once.
     void apply(List<Effect<?, ?, ?>> effects, IntFunction<Stamp> stamps, ChangeListener changed) {
         var next = 0;
+        Map<Location, Slot> replaced = Collections.emptyMap(); // never iterated
         while (next < effects.size()) {
             var location = Location.of(effects.get(next).key());
             var before = slot(location);
+            if (before.has(Replacements.TYPE)) {
+                replaced = replaced.isEmpty() ? new HashMap<>() : replaced;
+                replaced.putIfAbsent(location, before);
+            }
             var after = before;
             List<LostWrites.DocumentUpdate> updates = List.of();
             var joined = JoinedEffects.count(before, effects, next);
@@ -447,9 +456,15 @@ public final class WorkingState implements BaseState {
                 if (!location.is(effect.key().bucket(), effect.key().key())) {
                     break;
                 }
-                changed.add(effect.key(), after.isLeftBy(effect));
+                if (!after.hides(effect)) {
+                    changed.add(effect.key(), after.isLeftBy(effect));
+                }
                 var stamp = stamps.apply(effect.offset());
                 after = apply(after, effect, stamp);
+                if (ReplacementConflicts.concern(effect, after)) {
+                    var shown = replaced.getOrDefault(location, before);
+                    after = conflicts(location, shown, changed).after(effect, stamp, after);
+                }
                 if (effect.effect() instanceof JsonEffect json) {
                     updates = updates.isEmpty() ? new ArrayList<>(1) : updates;
                     updates.add(new LostWrites.DocumentUpdate(effect.key(), json, stamp));
@@ -465,6 +480,17 @@ public final class WorkingState implements BaseState {
             }
             put(location, before, after);
         }
+    }
+
+    private ReplacementConflicts conflicts(Location location, Slot shown, ChangeListener changed) {
+        return new ReplacementConflicts(
+                location,
+                shown,
+                lostWrites,
+                (key, reset, before, after) -> {
+                    changed.add(key, false);
+                    noteFields(key, reset, before, after);
+                });
     }
 
     private <S extends Crdt<S, O, E>, O, E> Slot apply(
@@ -544,7 +570,7 @@ public final class WorkingState implements BaseState {
     /// Whether a deletion wins over an effect with this stamp.
     private static boolean isDeleted(Slot slot, DataType<?, ?, ?> type, Stamp stamp) {
         return slot.hasDeletions()
-                && Slot.expires(type)
+                && (Slot.expires(type) || type == Replacements.TYPE)
                 && !slot.get(Deletions.TYPE).allSeen(stamp::saw);
     }
 
@@ -553,17 +579,15 @@ public final class WorkingState implements BaseState {
     /// @param seen the events that the deletion, which `by` made at `time`, has seen
     private Slot emptied(
             Slot slot, Location location, VectorClock seen, ReplicaId by, HybridTime time) {
-        var rest = slot;
         for (var type : slot.expiring()) {
-            rest = without(rest, location.object(type), seen, by, time);
+            noteDeleted(slot, location.object(type), seen, by, time);
         }
-        return rest;
+        return slot.emptied();
     }
 
-    private <S extends Crdt<S, O, E>, O, E> Slot without(
+    private <S extends Crdt<S, O, E>, O, E> void noteDeleted(
             Slot slot, Key<S, O, E> key, VectorClock seen, ReplicaId by, HybridTime time) {
         lostWrites.ifPresent(noted -> noted.deleted(key, slot.get(key.type()), seen, by, time));
-        return slot.with(key.type(), key.type().empty());
     }
 
     void observe(@Nullable Consumer<Location> observer) {

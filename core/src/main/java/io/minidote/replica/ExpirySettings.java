@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.clock.HybridTime;
 import java.time.Duration;
 
 /// The settings for the removal of expired content.
@@ -9,7 +10,12 @@ import java.time.Duration;
 /// @param keys `limit.expired`: of how many keys, or fields of maps, in one transaction
 /// @param perStep maximum expired keys that one step of a replica counts and reports; the same
 ///   number of maps with expired fields. Later steps take the others
-public record ExpirySettings(Duration delay, int keys, int perStep) {
+/// @param tolerance a life may end a value that begins up to this long after its end. A replica
+///   marks its new values while it lacks reports that are older
+public record ExpirySettings(Duration delay, int keys, int perStep, Duration tolerance) {
+
+    /// The [#tolerance] of a real node: more than the delay of reports between distant sites.
+    public static final Duration TOLERANCE = Duration.ofMillis(250);
 
     /// The [#perStep] of a real node.
     public static final int PER_STEP = 10_000;
@@ -18,6 +24,17 @@ public record ExpirySettings(Duration delay, int keys, int perStep) {
 
     public ExpirySettings(Duration delay, int keys) {
         this(delay, keys, PER_STEP);
+    }
+
+    public ExpirySettings(Duration delay, int keys, int perStep) {
+        this(delay, keys, perStep, TOLERANCE);
+    }
+
+    /// Whether a replica may lack a life that ended more than the tolerance ago.
+    ///
+    /// @param complete it has all updates of the members up to this time
+    public boolean mayLackLives(HybridTime complete, HybridTime now) {
+        return now.millis() - complete.millis() > tolerance.toMillis();
     }
 
     public ExpirySettings {

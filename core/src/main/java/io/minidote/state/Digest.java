@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.membership.Folds;
 import io.minidote.membership.Upgrade;
@@ -22,6 +23,9 @@ import java.util.TreeSet;
 ///
 /// Remembered answers to requests are not included: each replica drops them by its own clock.
 ///
+/// A key with unstable [Replacements] counts as if all events were stable. Until they are, its
+/// metadata depends on the order in which they arrived.
+///
 /// A checksum is the sum of 128 bits of each object's SHA-256, so the order of objects does not
 /// matter. Empty buckets have none.
 public final class Digest {
@@ -34,11 +38,17 @@ public final class Digest {
         var folds = Folds.of(view.objects().get(Folds.KEY));
         for (var bucket : view.objects().buckets()) {
             var sum = new Hasher(view.clock(), stable, folds, () -> {});
-            for (var object : view.objects().entries(bucket)) {
-                sum.add(object);
+            var replaced = new Hasher(view.clock(), view.clock(), folds, () -> {});
+            for (var each : view.objects().keys(bucket).entries()) {
+                var slot = each.getValue();
+                var isReplaced = slot.get(Replacements.TYPE).stabilize(stable).value();
+                var hasher = isReplaced ? replaced : sum;
+                slot.forEach(bucket, each.getKey(), object -> hasher.add(object));
             }
-            if (sum.objects > 0) {
-                digests.put(bucket, "%016x%016x".formatted(sum.high, sum.low));
+            if (sum.objects + replaced.objects > 0) {
+                digests.put(
+                        bucket,
+                        "%016x%016x".formatted(sum.high + replaced.high, sum.low + replaced.low));
             }
         }
         return digests;

@@ -12,6 +12,8 @@ import io.minidote.crdt.StringValue;
 /// together.
 public record Location(Bytes bucket, Bytes key) {
 
+    private static final Bytes RESERVED = Bytes.of("minidote:");
+
     public static Location of(Key<?, ?, ?> key) {
         return new Location(key.bucket(), key.key());
     }
@@ -32,6 +34,11 @@ public record Location(Bytes bucket, Bytes key) {
 
     public <S extends Crdt<S, O, E>, O, E> Key<S, O, E> object(DataType<S, O, E> type) {
         return new Key<>(bucket, key, type);
+    }
+
+    /// Whether its bucket is one of the database itself, such as that of the users.
+    public boolean isReserved() {
+        return bucket.startsWith(RESERVED);
     }
 
     /// The object with the time to live.

@@ -277,11 +277,37 @@ public final class LostWrites {
             Optional<HybridTime> written,
             ReplicaId by,
             HybridTime since) {
-        var value =
-                state.weight() < MIB
-                        ? Excerpt.of(String.valueOf(state.value()))
-                        : "(" + state.weight() / MIB + " MiB)";
-        note(Optional.empty(), new LostWrite(key, field, value, written, by, since));
+        note(Optional.empty(), new LostWrite(key, field, excerpt(state), written, by, since));
+    }
+
+    /// Records that the replacement of a whole value has lost.
+    ///
+    /// @param state the object with that value
+    public void replaced(
+            Key<?, ?, ?> key,
+            Dot dot,
+            Crdt<?, ?, ?> state,
+            HybridTime written,
+            ReplicaId by,
+            HybridTime since) {
+        var place = new Place(dot, key, Bytes.EMPTY);
+        if (!places.contains(place)) {
+            note(
+                    Optional.of(place),
+                    new LostWrite(
+                            key, Bytes.EMPTY, excerpt(state), Optional.of(written), by, since));
+        }
+    }
+
+    /// Records that the assignment of a string has lost against a replacement.
+    public void replaced(Key<?, ?, ?> key, Beaten assignment) {
+        note(key, List.of(), List.of(assignment));
+    }
+
+    private static String excerpt(Crdt<?, ?, ?> state) {
+        return state.weight() < MIB
+                ? Excerpt.of(String.valueOf(state.value()))
+                : "(" + state.weight() / MIB + " MiB)";
     }
 
     private static String excerpt(Bytes value) {

@@ -15,6 +15,7 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.transaction.Effect;
@@ -184,6 +185,14 @@ public final class Slot implements Weighed {
         return type != StringValue.TYPE && type.leavesAsItIs(() -> get(type), effect.effect());
     }
 
+    /// Whether an effect changes only records that clients can't read. Watches omit it.
+    public boolean hides(Effect<?, ?, ?> effect) {
+        return effect.isRemark()
+                || effect.effect() instanceof Expiry.Operation.Reset
+                        && lives()
+                        && expiry.onlyMarks();
+    }
+
     /// Passes each object to `action`, and an empty one for each type that only `before` has.
     public void forEachSince(Slot before, Location at, Consumer<Objects.Entry<?, ?, ?>> action) {
         for (var i = 0; i < size(); i++) {
@@ -200,7 +209,7 @@ public final class Slot implements Weighed {
 
     /// Whether objects of this type expire. Those that cannot be reset do not.
     public static boolean expires(DataType<?, ?, ?> type) {
-        return !LASTING.contains(type);
+        return !LASTING.contains(type) && type != Replacements.TYPE;
     }
 
     /// Whether it has an expiry, even one that does not count or has no end.
@@ -228,6 +237,15 @@ public final class Slot implements Weighed {
             }
         }
         return types;
+    }
+
+    /// The objects that a winning deletion leaves.
+    public Slot emptied() {
+        var rest = without(Replacements.TYPE);
+        for (var type : expiring()) {
+            rest = rest.without(type);
+        }
+        return rest;
     }
 
     // --- what clients see

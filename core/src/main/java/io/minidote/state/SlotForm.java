@@ -57,7 +57,7 @@ final class SlotForm implements Form<Slot> {
     }
 
     private static DataType<?, ?, ?> readType(CausalReader in) {
-        return DataTypes.numbered((int) in.readVarint()).orElseThrow();
+        return DataTypes.stored((int) in.readVarint()).orElseThrow();
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.minidote.transaction;
 
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Replacements;
 import java.util.List;
 
 /// The change of one object by a transaction, at every replica.
@@ -26,6 +29,18 @@ public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key
     /// Whether it only removes content.
     public boolean removes() {
         return key.type().removes(effect);
+    }
+
+    /// Whether it marks the key, or a field of its map, as new.
+    public boolean beginsValue() {
+        return effect instanceof Expiry.Operation.Begin
+                || effect instanceof RecursiveResetMap.Effect.Update(var inField)
+                        && inField.effect() instanceof Expiry.Operation.Begin;
+    }
+
+    /// Whether it only describes other effects of its transaction, for concurrent updates.
+    public boolean isRemark() {
+        return key.type() == Replacements.TYPE || beginsValue();
     }
 
     /// How many dots a transaction takes: at least one, also without effects.

@@ -507,8 +507,14 @@ final class Cluster {
     /// What watches all allow, from their next start on.
     WatchLimits watches = WatchLimits.USUAL;
 
-    /// How all take away what has expired, from their next start on.
-    ExpirySettings expiring = ExpirySettings.USUAL;
+    /// How all take away what has expired, from their next start on. An idle replica would mark its
+    /// next new value, and many tests count effects. See [#marking].
+    ExpirySettings expiring =
+            new ExpirySettings(
+                    ExpirySettings.USUAL.delay(),
+                    ExpirySettings.USUAL.keys(),
+                    ExpirySettings.PER_STEP,
+                    Duration.ofDays(1_000_000));
 
     /// Which releases some run, from their next start on.
     final Map<String, Release> releases = new TreeMap<>();
@@ -572,6 +578,15 @@ final class Cluster {
     /// A founded cluster in which all replicas have everything.
     static Cluster running(String... names) {
         var cluster = new Cluster(names);
+        cluster.settle();
+        return cluster;
+    }
+
+    /// The same with replicas that mark their new values, as real nodes do.
+    static Cluster marking(String... names) {
+        var cluster = new Cluster(names);
+        cluster.expiring = ExpirySettings.USUAL;
+        cluster.machines.values().forEach(Machine::restart);
         cluster.settle();
         return cluster;
     }

@@ -49,7 +49,7 @@ class ExpiringFieldsTest {
 
     @BeforeEach
     void run() {
-        cluster = Cluster.running("a", "b", "c");
+        cluster = Cluster.marking("a", "b", "c");
         a = cluster.machine("a");
         b = cluster.machine("b");
         c = cluster.machine("c");

@@ -39,7 +39,7 @@ class ExpiringWhileSilentTest {
 
     @BeforeEach
     void run() {
-        cluster = Cluster.running("a", "b", "c");
+        cluster = Cluster.marking("a", "b", "c");
         a = cluster.machine("a");
         b = cluster.machine("b");
         c = cluster.machine("c");

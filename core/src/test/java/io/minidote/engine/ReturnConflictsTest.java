@@ -40,7 +40,7 @@ class ReturnConflictsTest {
     private static final Change<?, ?, ?> INCR = new Change<>(KEY.string(), ONE);
     private static final long FAR = 4_000_000_000_000L;
 
-    private final Cluster cluster = Cluster.running("a", "c");
+    private final Cluster cluster = Cluster.marking("a", "c");
     private List<Tagged<Transaction>> updates = List.of();
 
     @Test

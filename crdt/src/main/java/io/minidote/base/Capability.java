@@ -17,7 +17,9 @@ public enum Capability {
     /// Entries of a stream that share an id are each pending.
     EQUAL_IDS(8),
     /// Edits of strings in the order of time, with transactions and appends kept together.
-    TIMED_EDITS(8);
+    TIMED_EDITS(8),
+    /// Records of replacements of whole values, and marks of new values.
+    WHOLE_VALUES(8);
 
     /// The level of this release.
     public static final int NEWEST_LEVEL = 8;

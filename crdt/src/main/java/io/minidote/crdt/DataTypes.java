@@ -43,6 +43,13 @@ public final class DataTypes {
     /// Antidote has a counter without a reset and one with it. Here one type has both names.
     private static final String COUNTER_FAT = "counter_fat";
 
+    /// The number of [Replacements], which only the replicas use. No type in [#ALL] may have it.
+    private static final int REPLACEMENTS = 21;
+
+    static {
+        ((DeclaredType<?, ?, ?>) Replacements.TYPE).number = REPLACEMENTS;
+    }
+
     private DataTypes() {}
 
     private static List<Optional<DataType<?, ?, ?>>> byNumber() {
@@ -70,6 +77,11 @@ public final class DataTypes {
 
     public static Optional<DataType<?, ?, ?>> numbered(int number) {
         return number > 0 && number < BY_NUMBER.size() ? BY_NUMBER.get(number) : Optional.empty();
+    }
+
+    /// The same for the objects in logs and states, which include [Replacements].
+    public static Optional<DataType<?, ?, ?>> stored(int number) {
+        return number == REPLACEMENTS ? Optional.of(Replacements.TYPE) : numbered(number);
     }
 
     /// @throws IllegalArgumentException for a program's own type, which no other replica knows

@@ -14,13 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The time to live of the other objects at a key, or of the string in a field of a map.
 ///
 /// An update of it gives the key a _life_, which replaces the lives that the update's issuer had
-/// seen. Three rules decide which of several concurrent lives counts:
+/// seen. Four rules decide which of several concurrent lives counts:
 ///
 /// 1. **A life belongs to the value it was given to.** It does not count for a newer assignment of
 ///    the string that had not seen it. So the newest `SET` never disappears by the time to live of
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///    had not seen, unless the key was also written anew without a time to live: an `INCR`
 ///    concurrent with a `DEL` keeps the time to live that its client saw. A string that was
 ///    assigned has its own life or none.
+/// 4. **A life ends no value that begins after its end.** A request that may lack such a life marks
+///    the value that it creates or assigns.
 ///
 /// So a life disappears only by an update that had seen it: one that gives another life, writes the
 /// key anew, or removes a key that every member knows to be empty.
@@ -63,6 +66,11 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
     private static final Optional<Predicate<Operation>> ALL = Optional.of(_ -> true);
 
+    private static final Optional<Predicate<Operation>> MARKS =
+            Optional.of(Operation.Begin.class::isInstance);
+
+    private static final Optional<Predicate<Operation>> OTHERS = MARKS.map(Predicate::negate);
+
     /// In ascending order of strength.
     enum Kind {
 
@@ -71,6 +79,9 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
         /// The key was written anew without a time to live.
         FREE,
+
+        /// The same, and the lives that had ended before don't count.
+        BEGUN,
 
         GIVEN
     }
@@ -95,6 +106,14 @@ public record Expiry(DotFun<Expiry.Life> lives)
         /// Whether it means the same as no life at all, once it is stable.
         boolean isEndless() {
             return until == FOREVER && kind != Kind.LEFT;
+        }
+
+        /// Whether it marks a value that has begun after the end of the other life.
+        boolean outlives(Life other) {
+            return kind == Kind.BEGUN
+                    && other.kind == Kind.GIVEN
+                    && other.given < given
+                    && other.until <= new HybridTime(given).millis();
         }
 
         /// Whether it came with an assignment that keeps the time to live.
@@ -142,6 +161,10 @@ public record Expiry(DotFun<Expiry.Life> lives)
         /// @param since as in [Give]
         record Free(Optional<HybridTime> since) implements Operation {}
 
+        /// Marks a value as created or assigned now, for rule 4. It replaces the lives of earlier
+        /// transactions, and stands beside those of its own.
+        record Begin() implements Operation {}
+
         /// Leaves this life to updates that the removal of the content had not seen.
         record Leave(long until) implements Operation {}
 
@@ -187,6 +210,7 @@ public record Expiry(DotFun<Expiry.Life> lives)
         DotFun.Entry<Life> strongest = null;
         for (var entry : lives.entries()) {
             if (counts(entry, since, beside)
+                    && !isOutlived(entry, lives.entries())
                     && (strongest == null || isStronger(entry, strongest))) {
                 strongest = entry;
             }
@@ -194,8 +218,16 @@ public record Expiry(DotFun<Expiry.Life> lives)
         return strongest;
     }
 
+    /// Whether a value has begun after the end of a life.
+    private static boolean isOutlived(DotFun.Entry<Life> life, List<DotFun.Entry<Life>> all) {
+        return FewElements.anyMatch(all, other -> other.value().outlives(life.value()));
+    }
+
     private static boolean isStronger(DotFun.Entry<Life> one, DotFun.Entry<Life> other) {
         var order = one.value().kind().compareTo(other.value().kind());
+        if (order == 0 && one.value().kind() == Kind.BEGUN) {
+            order = Long.compare(one.value().given(), other.value().given());
+        }
         if (order == 0) {
             order = Long.compare(one.value().until(), other.value().until());
         }
@@ -209,7 +241,9 @@ public record Expiry(DotFun<Expiry.Life> lives)
             return time; // nearly always
         }
         for (var entry : lives.entries()) {
-            if (entry.value().given() == time && entry.replica().equals(assignment.replica())) {
+            if (entry.value().keeps()
+                    && entry.value().given() == time
+                    && entry.replica().equals(assignment.replica())) {
                 return entry.value().since();
             }
         }
@@ -221,7 +255,7 @@ public record Expiry(DotFun<Expiry.Life> lives)
             DotFun.Entry<Life> entry, long since, @Nullable ReplicaId assigner) {
         return switch (entry.value().kind()) {
             case GIVEN -> assigner == null || isNewer(entry, since, assigner);
-            case FREE -> true;
+            case FREE, BEGUN -> true;
             case LEFT -> assigner == null;
         };
     }
@@ -243,6 +277,7 @@ public record Expiry(DotFun<Expiry.Life> lives)
         var since = Optional.of(new HybridTime(string.assignment().map(this::since).orElse(0L)));
         return Optional.ofNullable(counting(string))
                 .filter(entry -> entry.value().kind() != Kind.FREE)
+                .filter(entry -> entry.value().kind() != Kind.BEGUN)
                 .<Operation>map(entry -> new Operation.Give(entry.value().until(), since))
                 .orElseGet(() -> new Operation.Free(since));
     }
@@ -251,6 +286,24 @@ public record Expiry(DotFun<Expiry.Life> lives)
     boolean isOf(HybridTime time, ReplicaId self) {
         return lives.anyMatch(
                 entry -> entry.value().given() == time.packed() && entry.replica().equals(self));
+    }
+
+    /// Whether it has nothing but marks of new values.
+    public boolean onlyMarks() {
+        return !lives.anyMatch(entry -> entry.value().kind() != Kind.BEGUN);
+    }
+
+    /// The expiry without some lives, which are named by the dots and times of their updates. Lives
+    /// without a time stay.
+    public Expiry without(BiPredicate<Dot, HybridTime> isGone) {
+        var rest = lives;
+        for (var entry : lives.entries()) {
+            if (entry.value().isTimed()
+                    && isGone.test(entry.dot(), new HybridTime(entry.value().given()))) {
+                rest = rest.without(entry.dot()::equals);
+            }
+        }
+        return rest == lives ? this : new Expiry(rest);
     }
 
     /// When the key expires, in milliseconds since 1970; empty if it does not.
@@ -291,15 +344,21 @@ public record Expiry(DotFun<Expiry.Life> lives)
         return Prepared.refused("until counts milliseconds since 1970 from 0, not " + until);
     }
 
-    /// Of several updates in one transaction only the last one takes effect.
+    /// Of several updates in one transaction only the last one takes effect. A mark stays as long
+    /// as its value: it also tells the receivers that the value is new.
     @Override
     public Optional<Predicate<Operation>> undoes(Operation operation) {
-        return ALL;
+        return operation instanceof Operation.Begin
+                ? MARKS
+                : TYPE.removes(operation) ? ALL : OTHERS;
     }
 
     @Override
     public Expiry apply(Operation operation, Stamp stamp) {
-        var rest = lives.withoutSeen(stamp);
+        var rest =
+                operation instanceof Operation.Begin
+                        ? lives.without(stamp.seen()::contains)
+                        : lives.withoutSeen(stamp);
         var time = stamp.time().packed();
         var life =
                 switch (operation) {
@@ -310,6 +369,7 @@ public record Expiry(DotFun<Expiry.Life> lives)
                             new Life(Kind.GIVEN, until, time, earlier(since, time));
                     case Operation.Free(var since) ->
                             new Life(Kind.FREE, FOREVER, time, earlier(since, time));
+                    case Operation.Begin() -> new Life(Kind.BEGUN, FOREVER, time, time);
                     case Operation.Leave(var until) -> new Life(Kind.LEFT, until, time, time);
                 };
         return new Expiry(life == null ? rest : rest.with(stamp.dot(), life));
@@ -406,15 +466,17 @@ public record Expiry(DotFun<Expiry.Life> lives)
     }
 
     /// The life of an assignment that keeps the time to live is needed while there are older lives,
-    /// because these count for the assignment only through it.
+    /// because these count for the assignment only through it. A mark is needed while there are
+    /// lives that it has outlived.
     private static boolean isBeaten(DotFun.Entry<Life> life, List<DotFun.Entry<Life>> all) {
         var isBeaten = false;
         for (var i = 0; i < all.size(); i++) {
             var other = all.get(i);
-            if (life.value().keeps() && other.value().given() < life.value().given()) {
+            if (life.value().keeps() && other.value().given() < life.value().given()
+                    || life.value().outlives(other.value())) {
                 return false;
             }
-            isBeaten |= other != life && beats(other, life);
+            isBeaten |= other != life && beats(other, life) || other.value().outlives(life.value());
         }
         return isBeaten;
     }

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
@@ -25,6 +26,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
     private static final int FREE = 6;
     private static final int FREE_AS_BEFORE = 7;
     private static final int LEAVE = 8;
+    private static final int BEGIN = 9;
 
     /// Written in place of the number of lives, which is never 0 in the untimed form. It means that
     /// each life has a time.
@@ -84,6 +86,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
                 out.writeByte(since.isPresent() ? FREE_AS_BEFORE : FREE);
                 since.ifPresent(out::writeTime);
             }
+            case Operation.Begin() -> out.writeByte(BEGIN);
             case Operation.Leave(var until) -> {
                 out.writeByte(LEAVE);
                 out.writeVarint(until);
@@ -93,7 +96,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
 
     @Override
     public Operation readEffect(CausalReader in) {
-        return switch (Codes.readKind(in, LEAVE)) {
+        return switch (Codes.readKind(in, BEGIN)) {
             case EXPIRE_AT -> new Operation.ExpireAt(in.readVarint(Expiry.LATEST, "a time"));
             case PERSIST -> new Operation.Persist();
             case RESET -> new Operation.Reset();
@@ -101,6 +104,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
             case GIVE_AS_BEFORE -> new Operation.Give(readEnd(in), Optional.of(in.readTime()));
             case FREE -> new Operation.Free(Optional.empty());
             case FREE_AS_BEFORE -> new Operation.Free(Optional.of(in.readTime()));
+            case BEGIN -> new Operation.Begin();
             default -> new Operation.Leave(readEnd(in));
         };
     }
@@ -130,9 +134,10 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
                 switch (life.kind()) {
                     case GIVEN -> !life.isTimed() ? UNTIMED : life.keeps() ? GIVE_AS_BEFORE : GIVE;
                     case FREE -> life.keeps() ? FREE_AS_BEFORE : FREE;
+                    case BEGUN -> BEGIN;
                     case LEFT -> LEAVE;
                 });
-        if (life.kind() != Kind.FREE) {
+        if (life.kind() != Kind.FREE && life.kind() != Kind.BEGUN) {
             out.writeVarint(life.until());
         }
         if (life.isTimed()) {
@@ -205,6 +210,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
             case GIVE, GIVE_AS_BEFORE -> read(in, Kind.GIVEN, readEnd(in), form == GIVE_AS_BEFORE);
             case FREE, FREE_AS_BEFORE ->
                     read(in, Kind.FREE, Expiry.FOREVER, form == FREE_AS_BEFORE);
+            case BEGIN -> read(in, Kind.BEGUN, Expiry.FOREVER, false);
             case LEAVE -> read(in, Kind.LEFT, readEnd(in), false);
             default -> throw in.malformed(start, "a kind of life", Integer.toString(form));
         };
@@ -214,5 +220,17 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
         var given = in.readVarint(Life.UNTIMED - 1, "when it was given");
         var since = keeps ? in.readVarint(given - 1, "an earlier time") : given;
         return new Life(kind, until, given, since);
+    }
+
+    @Override
+    public int effectLevel(Operation effect) {
+        return effect instanceof Operation.Begin ? Capability.WHOLE_VALUES.level() : 0;
+    }
+
+    @Override
+    public int stateLevel(Expiry state) {
+        return state.lives().anyMatch(entry -> entry.value().kind() == Kind.BEGUN)
+                ? Capability.WHOLE_VALUES.level()
+                : 0;
     }
 }

@@ -121,6 +121,15 @@ public record FieldLives(RecursiveResetMap map) {
         return List.of(operation, say(name, again.timed(map.fields().string(name), stamped, self)));
     }
 
+    /// The operation that marks the string in a field as new. Empty if the mark would replace a
+    /// life that the transaction has not written.
+    public Optional<Operation> mark(Bytes name, HybridTime stamped, ReplicaId self) {
+        var lives = map.fields().lives(name);
+        return lives.lives().isEmpty() || lives.isOf(stamped, self)
+                ? Optional.of(say(name, new Expiry.Operation.Begin()))
+                : Optional.empty();
+    }
+
     private static Operation say(Bytes name, Expiry.Operation life) {
         return new Operation.Update(new Field<>(name, Expiry.TYPE).change(life));
     }

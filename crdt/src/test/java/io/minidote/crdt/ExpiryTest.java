@@ -73,7 +73,8 @@ class ExpiryTest extends CrdtContract<Expiry, Operation, Operation> {
             case Operation.ExpireAt(var millis) -> LongStream.of(millis);
             case Operation.Persist() -> LongStream.of(Expiry.FOREVER);
             case Operation.Give(var until, _) -> LongStream.of(until);
-            case Operation.Reset _, Operation.Free _, Operation.Leave _ -> LongStream.empty();
+            case Operation.Reset _, Operation.Free _, Operation.Begin _, Operation.Leave _ ->
+                    LongStream.empty();
         };
     }
 
@@ -124,6 +125,28 @@ class ExpiryTest extends CrdtContract<Expiry, Operation, Operation> {
             case 8 -> new Operation.Give(Expiry.FOREVER, since(random));
             default -> new Operation.Give(random.nextInt(5), since(random));
         };
+    }
+
+    /// The mark is concurrent with both lives, which end before and after it.
+    @Test
+    void aLifeEndsNoValueThatBeginsAfterItsEnd() {
+        var mark = new Dot(new ReplicaId("b", 1), 1);
+        var marked =
+                Expiry.EMPTY.apply(
+                        new Operation.Begin(),
+                        new Stamp(mark, mark, VectorClock.EMPTY, HybridTime.ofMillis(1_000)));
+        var life = new Dot(A, 1);
+        var stamp = new Stamp(life, life, VectorClock.EMPTY, HybridTime.ofMillis(100));
+        var ended = marked.apply(new Operation.Give(1_000, Optional.empty()), stamp);
+        var running = marked.apply(new Operation.Give(1_001, Optional.empty()), stamp);
+        var both = VectorClock.upTo(mark).with(life);
+
+        assertThat(ended.due()).isEmpty();
+        assertThat(ended.stabilize(VectorClock.upTo(mark))).isEqualTo(ended);
+        assertThat(ended.stabilize(VectorClock.upTo(life))).isEqualTo(marked);
+        assertThat(ended.stabilize(both)).isEqualTo(Expiry.EMPTY);
+        assertThat(running.due()).hasValue(1_001);
+        assertThat(running.stabilize(both).lives().dots()).isEqualTo(life);
     }
 
     private static Optional<HybridTime> since(Random random) {

@@ -187,7 +187,8 @@ final class OriginReissue implements Closeable {
         var named = divergence.map(point -> point.renamed(section)).orElse(section);
         var changes =
                 named.payload()
-                        .only(effect -> !Upgrade.isAnnouncement(effect.key()) || isCommand(effect));
+                        .only(effect -> !Upgrade.isAnnouncement(effect.key()) || isCommand(effect))
+                        .only(effect -> !effect.isRemark());
         var update = named.with(changes);
         var all = changes.effects().size();
         var listed =

@@ -275,7 +275,9 @@ public final class Evictor {
             for (var effect : tagged.payload().effects()) {
                 if (!effect.removes()) {
                     eviction.changed(effect.key().bucket(), effect.key().key());
-                } else if (isNearlyFull && effect.key().type() != Expiry.TYPE) {
+                } else if (isNearlyFull
+                        && effect.key().type() != Expiry.TYPE
+                        && !effect.isRemark()) {
                     remains.add(
                             Location.of(effect.key()),
                             tagged.first().replica(),
@@ -293,7 +295,7 @@ public final class Evictor {
     public void replayed(Tagged<Transaction> tagged) {
         if (eviction.isOn() && isNearlyFull(weight())) {
             for (var effect : tagged.payload().effects()) {
-                if (effect.removes()) {
+                if (effect.removes() && !effect.isRemark()) {
                     remains.reduce(
                             Location.of(effect.key()),
                             tagged.first().replica(),

@@ -95,6 +95,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                         at.now(),
                         context.time.hybrid().latest());
         builder.markUnopposed(at.unopposed());
+        builder.markNewValues(
+                context.settings.expiring().mayLackLives(context.stability.time(), at.now()));
         if (isShared) {
             builder.share(this, at.frame().dots());
         }
@@ -177,7 +179,10 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private void apply(TransactionBuilder request, Dot first) {
         var effects = request.effects();
         for (var i = 0; i < effects.size(); i++) {
-            context.changedObjects.add(effects.get(i).key(), request.leavesAsItIs(effects.get(i)));
+            var effect = effects.get(i);
+            if (!request.hides(effect)) {
+                context.changedObjects.add(effect.key(), request.leavesAsItIs(effect));
+            }
         }
         context.keyChangeFeed.before();
         request.install(context.state);

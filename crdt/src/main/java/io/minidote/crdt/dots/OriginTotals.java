@@ -109,6 +109,15 @@ public sealed interface OriginTotals extends Weighed {
             return last > undone.upTo();
         }
 
+        /// Whether its increments have lost with a replacement. The dot of that reset is one of the
+        /// undone ones, and its stability does not tell that the origin knows of the loss. So the
+        /// entry stays until a client's reset names it, or a new frame begins.
+        private boolean hasLost() {
+            return undone instanceof Undone.UpTo(var upTo, _, var reset)
+                    && reset.counter() == upTo
+                    && reset.replica().equals(origin);
+        }
+
         // Each increment calls the following methods. These versions need no list of one entry.
 
         @Override
@@ -135,7 +144,7 @@ public sealed interface OriginTotals extends Weighed {
 
         @Override
         public List<Seen> seen() {
-            return live() ? List.of(new Seen(origin, total)) : List.of();
+            return live() || hasLost() ? List.of(new Seen(origin, total)) : List.of();
         }
 
         @Override
@@ -159,7 +168,9 @@ public sealed interface OriginTotals extends Weighed {
 
         @Override
         public DotSet awaitsStability() {
-            return undone instanceof Undone.UpTo(_, _, var reset) && !live() ? reset : DotSet.EMPTY;
+            return undone instanceof Undone.UpTo(_, _, var reset) && !live() && !hasLost()
+                    ? reset
+                    : DotSet.EMPTY;
         }
 
         private void writeTotal(CausalWriter out, Codes.Sum form) {
@@ -183,6 +194,7 @@ public sealed interface OriginTotals extends Weighed {
         private boolean forgettable(VectorClock stable) {
             return undone instanceof Undone.UpTo(_, _, var reset)
                     && !live()
+                    && !hasLost()
                     && stable.contains(reset);
         }
 
@@ -307,7 +319,7 @@ public sealed interface OriginTotals extends Weighed {
         }
         var seen = new ArrayList<Seen>();
         for (var entry : entries()) {
-            if (entry.live()) {
+            if (entry.live() || entry.hasLost()) {
                 seen.add(new Seen(entry.origin, entry.total));
             }
         }

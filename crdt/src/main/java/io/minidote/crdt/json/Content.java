@@ -12,6 +12,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
@@ -204,6 +205,14 @@ public final class Content implements Weighed {
     /// Whether an update may be hidden.
     public boolean isContested() {
         return tree.isContested() || tree.shown == null && !tree.isEmpty();
+    }
+
+    /// The assignments of the whole document, each with its time.
+    public List<DotFun.Entry<HybridTime>> roots() {
+        return (whole == null ? tree.values : List.of(whole))
+                .stream()
+                        .map(value -> new DotFun.Entry<>(value.dot(), new HybridTime(value.time())))
+                        .toList();
     }
 
     /// The time of the newest assignment of the whole document by a replica.

@@ -212,7 +212,8 @@ public record Run(
     /// hooks until the move is stable. They count as removed by the move itself.
     ///
     /// A removal can be stable before a concurrent move is. An insert that has not seen the move is
-    /// still ordered by the hook of the move's first place, on which the other places hang.
+    /// still ordered by the hook of the move's first place, on which the other places hang. The
+    /// same holds for the insert of a replacement that a concurrent one has undone.
     boolean isAnchor() {
         return !typed
                 && moved.isEmpty()
@@ -267,7 +268,7 @@ public record Run(
     /// metadata.
     public void stabilize(VectorClock stable, List<Run> runs) {
         if (content instanceof Content.Gone(_, var by) && by.anyMatch(stable::contains)) {
-            if (moved.isPresent() && hook.isPresent() && !stable.contains(first.dot())) {
+            if (hook.isPresent() && !stable.contains(first.dot())) {
                 runs.add(
                         new Run(
                                 first,

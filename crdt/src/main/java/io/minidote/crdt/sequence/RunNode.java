@@ -96,7 +96,10 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
         if (!known.hasAwaited(bounds)) {
             return this;
         }
-        return shown == 0 && bounds[RunBounds.MOVED] == 0 && known.hasAllRemovals(bounds)
+        return shown == 0
+                        && bounds[RunBounds.MOVED] == 0
+                        && known.hasAllRemovals(bounds)
+                        && known.hasAllNames(bounds)
                 ? null
                 : stabilizeContent(stable, known);
     }

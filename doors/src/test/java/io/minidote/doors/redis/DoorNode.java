@@ -23,6 +23,7 @@ import io.minidote.replica.Settings;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
 import io.minidote.state.LogTimes;
+import io.minidote.state.LostWrite;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
@@ -114,6 +115,13 @@ final class DoorNode implements ReplicaAccess {
     void reportMerge() {
         synchronized (replicas) {
             noticing.forEach(listener -> listener.accept(new KeyChange.AnyKey()));
+        }
+    }
+
+    /// The writes of this node that have lost.
+    List<LostWrite> lost() {
+        synchronized (replicas) {
+            return replica.status().lost().latest();
         }
     }
 

@@ -42,7 +42,7 @@ public final class RestoreCommands {
                                     + " A later portion of a key adds to the earlier ones. *expires* is a time in"
                                     + " milliseconds, or 0. Several *data* are joined. Answers INCOMPLETE if a"
                                     + " set_2p in a map_go refuses removed elements.",
-                            "as RESTORE with REPLACE: concurrent updates survive, except at a key with a set_2p",
+                            "replaces what this replica has seen; concurrent updates survive, except at a key with a set_2p",
                             RestoreCommands::restore,
                             Fact.categories("admin"),
                             Trait.ONLY_AT_HUBS,

@@ -314,7 +314,7 @@ public final class Bits {
         var key = Strings.KIND.key(request, 2);
         var done =
                 combined.length() == 0
-                        ? KeySpace.clear(writing, key.bucket(), key.key())
+                        ? KeySpace.replace(writing, key.bucket(), key.key(), () -> Answer.OK)
                         : Strings.assign(writing, key, combined);
         return Answer.after(done, Answer.number(combined.length()));
     }

@@ -35,8 +35,7 @@ public final class Copies {
     private static final int USUAL_KEY = 64;
 
     private static final String RENAMES =
-            "moves what this replica has seen; concurrent updates survive at the old key, and at"
-                    + " the new one";
+            "the newest replacement of the new key wins; concurrent adds survive at both keys";
 
     static final Answer SAME = Answer.error("source and destination objects are the same");
 
@@ -63,8 +62,7 @@ public final class Copies {
                             Manner.ADDS,
                             Keys.TWO.as(KeyAccess.READ, KeyAccess.REPLACED),
                             "Copies a key.",
-                            "copies what this replica has seen; concurrent updates survive where"
-                                    + " they were made",
+                            "the newest replacement wins; concurrent adds survive",
                             Copies::copy,
                             Trait.ACROSS_DATABASES,
                             KeyEvent.named("copy_to").copying("del")));
@@ -136,9 +134,7 @@ public final class Copies {
 
     private static Answer overwrite(
             Writing writing, Bytes bucket, Bytes key, Bytes target, Bytes to) {
-        return KeySpace.clear(writing, target, to) instanceof Answer.Failure failure
-                ? failure
-                : Content.of(writing, bucket, key).put(writing, target, to);
+        return Content.of(writing, bucket, key).replace(writing, target, to);
     }
 
     /// The objects of a key, and its expiry.
@@ -155,6 +151,11 @@ public final class Copies {
         private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(
                 Writing writing, Key<S, O, E> key) {
             return new Payload.Item<>(key.type(), writing.read(key));
+        }
+
+        /// Replaces the value of a key by these. Returns OK or the reason for a refusal.
+        Answer replace(Writing writing, Bytes bucket, Bytes to) {
+            return KeySpace.replace(writing, bucket, to, () -> put(writing, bucket, to));
         }
 
         /// Gives an empty key these values. Returns OK or the reason for a refusal.

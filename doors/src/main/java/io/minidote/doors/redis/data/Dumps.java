@@ -46,8 +46,7 @@ public final class Dumps {
                             Keys.ONE.as(KeyAccess.REPLACED),
                             "Restores a value of DUMP, of Minidote or Redis, with a time to live; 0: "
                                     + "no expiry. IDLETIME and FREQ have no effect.",
-                            "as COPY: replaces what this replica has seen there; concurrent updates"
-                                    + " survive",
+                            "as COPY: the newest replacement wins; concurrent adds survive",
                             Dumps::restore,
                             Fact.categories("dangerous"),
                             new Fact.Decoding(PAYLOAD, RestoredValue::of),
@@ -136,7 +135,12 @@ public final class Dumps {
                         : RestoredValue.of(request.word(PAYLOAD));
         return switch (value) {
             case RestoredValue.Invalid(var why) -> why;
-            case RestoredValue.FromRedis(var pieces) -> restore(writing, request, pieces, life);
+            case RestoredValue.FromRedis(var pieces) ->
+                    KeySpace.replace(
+                            writing,
+                            request.bucket(),
+                            request.word(1),
+                            () -> restore(writing, request, pieces, life));
             case RestoredValue.Copied(var items) ->
                     restore(writing, request.bucket(), request.word(1), items, life);
         };
@@ -169,10 +173,8 @@ public final class Dumps {
             Bytes key,
             List<Payload.Item<?, ?, ?>> items,
             Lifetimes.Life life) {
-        if (KeySpace.clear(writing, bucket, key) instanceof Answer.Failure failure) {
-            return failure;
-        }
-        var made = new Copies.Content(key, items, OptionalLong.empty()).put(writing, bucket, key);
+        var content = new Copies.Content(key, items, OptionalLong.empty());
+        var made = content.replace(writing, bucket, key);
         return made instanceof Answer.Failure ? made : Lifetimes.give(writing, bucket, key, life);
     }
 }

@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Replacements;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Fact;
@@ -20,6 +21,7 @@ import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The Redis type of a key, and the commands on keys of any type.
 public final class KeySpace {
@@ -141,7 +143,25 @@ public final class KeySpace {
         return Answer.OK;
     }
 
-    /// The same for all types except one.
+    /// Replaces the whole value of a key, as an assignment: of concurrent ones the newest wins.
+    /// Returns the answer of `fill`, or the reason for a refusal.
+    ///
+    /// @param fill writes the new value to the empty key, if there is one
+    public static Answer replace(Writing writing, Bytes bucket, Bytes key, Supplier<Answer> fill) {
+        var record = new Key<>(bucket, key, Replacements.TYPE);
+        var hidden = RedisType.update(writing, record, Replacements.Operation.CLEAR);
+        var cleared = hidden instanceof Answer.Failure ? hidden : clear(writing, bucket, key);
+        if (cleared instanceof Answer.Failure) {
+            return cleared;
+        }
+        var answer = fill.get();
+        if (!(answer instanceof Answer.Failure)) {
+            var _ = writing.update(record, Replacements.Operation.WHOLE);
+        }
+        return answer;
+    }
+
+    /// Like [#clear(Writing, Bytes, Bytes)], for all types except one.
     ///
     /// @param types the existing types
     public static Answer clear(

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class Moves {
 
     private static final String MOVES =
-            "as RENAME: concurrent updates survive where they were made";
+            "as RENAME: the newest replacement wins; concurrent adds survive";
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -77,7 +77,7 @@ public final class Moves {
         var content = Content.of(writing, from, key);
         return KeySpace.clear(writing, from, key) instanceof Answer.Failure failure
                 ? failure
-                : Answer.after(content.put(writing, to, key), Answer.ONE);
+                : Answer.after(content.replace(writing, to, key), Answer.ONE);
     }
 
     private static Answer swap(Writing writing, Request request) {
@@ -130,7 +130,7 @@ public final class Moves {
             }
         }
         for (var content : after) {
-            if (content.put(writing, bucket, content.key()) instanceof Answer.Failure failure) {
+            if (content.replace(writing, bucket, content.key()) instanceof Answer.Failure failure) {
                 return failure;
             }
         }

@@ -111,10 +111,11 @@ public final class SetAlgebra {
     }
 
     private static Answer replace(Writing writing, Request request, List<Bytes> members) {
-        if (KeySpace.clear(writing, request.bucket(), request.word(1))
-                instanceof Answer.Failure failure) {
-            return failure;
-        }
+        return KeySpace.replace(
+                writing, request.bucket(), request.word(1), () -> add(writing, request, members));
+    }
+
+    private static Answer add(Writing writing, Request request, List<Bytes> members) {
         return RedisType.update(
                 writing,
                 Sets.KIND.key(request, 1),

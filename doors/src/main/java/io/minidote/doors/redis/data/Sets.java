@@ -31,8 +31,7 @@ public final class Sets {
 
     public static final RedisType<AddWinsSet, Operation, Operation> KIND = SetKeys.KIND;
 
-    private static final String STORES =
-            "replaces what this replica has seen; concurrent adds survive";
+    private static final String STORES = "the newest replacement wins; concurrent adds survive";
 
     public static final List<Command> COMMANDS =
             List.of(

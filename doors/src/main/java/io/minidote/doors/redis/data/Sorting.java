@@ -63,8 +63,7 @@ public final class Sorting {
                             KEYS.as(KeyAccess.READ, KeyAccess.REPLACED),
                             "Returns the sorted elements of a list or set, or the values of keys "
                                     + "named after them.",
-                            "STORE replaces what this replica has seen there; concurrent pushes"
-                                    + " survive",
+                            "with STORE, the newest replacement wins; concurrent pushes survive",
                             Sorting::sort,
                             new Fact.Reads(Sorting::onlyReads, reading(true))),
                     SORTS.read(
@@ -191,14 +190,19 @@ public final class Sorting {
     private static Answer store(
             Writing writing, Request request, Bytes target, List<Optional<Bytes>> values) {
         var bytes = values.stream().flatMap(Optional::stream).mapToLong(Bytes::length).sum();
-        return CopyLimit.copy(writing, bytes, () -> replace(writing, request, target, values));
+        return CopyLimit.copy(
+                writing,
+                bytes,
+                () ->
+                        KeySpace.replace(
+                                writing,
+                                request.bucket(),
+                                target,
+                                () -> insert(writing, request, target, values)));
     }
 
-    private static Answer replace(
+    private static Answer insert(
             Writing writing, Request request, Bytes target, List<Optional<Bytes>> values) {
-        if (KeySpace.clear(writing, request.bucket(), target) instanceof Answer.Failure failure) {
-            return failure;
-        }
         return values.isEmpty()
                 ? Answer.ZERO
                 : RedisType.update(

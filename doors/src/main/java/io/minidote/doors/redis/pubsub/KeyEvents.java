@@ -154,6 +154,9 @@ public final class KeyEvents {
         var lifetimes = new ArrayList<Event>(2);
         var last = KeyEvent.OF_EFFECTS;
         for (var effect : changed.effects()) {
+            if (effect.isRemark()) {
+                continue;
+            }
             var by = Optional.ofNullable(said.of(changed.first(), effect.offset()));
             last = by.map(who -> who.command().event()).orElse(KeyEvent.OF_EFFECTS);
             if (!wants(EventNames.kind(effect)) && !last.copies()) {

@@ -3,11 +3,16 @@ package io.minidote.sim.checker;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Replacements;
 import io.minidote.replica.WatchEvent;
 import io.minidote.replica.Watched;
+import io.minidote.state.Location;
+import io.minidote.transaction.Effect;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +29,28 @@ public final class NothingUntold extends Checker {
     /// What is watched in every run.
     public static final Watched WATCHED = new Watched.OfBucket(Bytes.of("0"));
 
+    /// The objects of a transaction.
+    ///
+    /// @param optional the expiries whose reset may have met only the mark of a new value
+    /// @param replaced the keys at which it may undo a concurrent replacement, of any type
+    private record Changed(
+            Set<Key<?, ?, ?>> required, Set<Key<?, ?, ?>> optional, Set<Location> replaced) {
+
+        boolean isToldBy(List<Key<?, ?, ?>> objects) {
+            return objects.containsAll(required)
+                    && objects.stream()
+                            .allMatch(it ->
+                                    required.contains(it)
+                                            || optional.contains(it)
+                                            || it.type() != Replacements.TYPE
+                                                    && replaced.contains(Location.of(it)));
+        }
+    }
+
+    private final Set<Key<?, ?, ?>> marked = new HashSet<>();
+
     /// Of each replica, the objects its transactions changed, by their last counter.
-    private final Map<ReplicaId, TreeMap<Long, Set<Key<?, ?, ?>>>> changed = new HashMap<>();
+    private final Map<ReplicaId, TreeMap<Long, Changed>> changed = new HashMap<>();
 
     NothingUntold() {
         super("nothing untold");
@@ -40,20 +65,36 @@ public final class NothingUntold extends Checker {
                             .clear();
             case Event.Appended(var at, var tagged) -> {
                 if (tagged.first().replica().equals(at)) {
-                    var objects = new LinkedHashSet<Key<?, ?, ?>>();
-                    tagged.payload().effects().stream()
-                            .map(effect -> effect.key())
-                            .filter(WATCHED::has)
-                            .forEach(objects::add);
-                    if (!objects.isEmpty()) {
+                    var effects =
+                            tagged.payload().effects().stream()
+                                    .filter(effect -> WATCHED.has(effect.key()))
+                                    .toList();
+                    if (!effects.isEmpty()) {
                         changed.computeIfAbsent(at, _ -> new TreeMap<>())
-                                .put(tagged.last().counter(), objects);
+                                .put(tagged.last().counter(), changed(effects));
                     }
                 }
             }
             case Event.Told told -> told(told);
             default -> {}
         }
+    }
+
+    private Changed changed(List<Effect<?, ?, ?>> effects) {
+        var objects = new Changed(new LinkedHashSet<>(), new HashSet<>(), new HashSet<>());
+        for (var effect : effects) {
+            var key = effect.key();
+            if (key.type() == Replacements.TYPE) {
+                objects.replaced.add(Location.of(key));
+            } else if (effect.beginsValue()) {
+                marked.add(key);
+            } else if (effect.effect() instanceof Expiry.Operation.Reset && marked.contains(key)) {
+                objects.optional.add(key);
+            } else {
+                objects.required.add(key);
+            }
+        }
+        return objects;
     }
 
     private void told(Event.Told told) {
@@ -73,8 +114,11 @@ public final class NothingUntold extends Checker {
                 told.event());
         if (told.event() instanceof WatchEvent.Happened(_, var objects)) {
             var between = between(before, now);
+            var visible = between.stream().filter(it -> !it.required.isEmpty()).toList();
             check(
-                    between.size() == 1 && between.getFirst().equals(new LinkedHashSet<>(objects)),
+                    visible.size() <= 1
+                            && (visible.isEmpty() ? between : visible)
+                                    .stream().anyMatch(it -> it.isToldBy(objects)),
                     "%s told %s to somebody who had heard of %s, and between these happened %s",
                     told.at(),
                     told.event(),
@@ -83,8 +127,8 @@ public final class NothingUntold extends Checker {
         }
     }
 
-    private List<Set<Key<?, ?, ?>>> between(VectorClock before, VectorClock now) {
-        var between = new ArrayList<Set<Key<?, ?, ?>>>();
+    private List<Changed> between(VectorClock before, VectorClock now) {
+        var between = new ArrayList<Changed>();
         changed.forEach((origin, transactions) ->
                 between.addAll(
                         transactions

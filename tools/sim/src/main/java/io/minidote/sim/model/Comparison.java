@@ -9,7 +9,7 @@ import io.minidote.state.View;
 import java.util.LinkedHashSet;
 
 /// Compares the objects of a key in a view with the model.
-record Comparison(ReplicaId at, View view, Reader reader) {
+record Comparison(ReplicaId at, View view, Reader reader, Removals removals) {
 
     private static final Expected HIDDEN =
             new Expected("nothing: it has expired", _ -> true, false, false, true);
@@ -18,6 +18,9 @@ record Comparison(ReplicaId at, View view, Reader reader) {
         var types = new LinkedHashSet<>(key.types());
         types.addAll(view.types(key.location.bucket(), key.location.key()));
         var hasEnded = reader.hasEnded(key);
+        if (hasEnded) {
+            key.wholeValues.judgeEnd(key, reader, removals);
+        }
         for (var type : types) {
             compare(key, type, view.read(key.location.object(type)), hasEnded && key.expires(type));
         }

@@ -15,18 +15,24 @@ final class Lives {
 
     /// Of the lives that no later update has replaced, the longest that was given no earlier than
     /// the assignment. Without one, the longest that a removal has left behind, unless the key was
-    /// assigned or written anew.
+    /// assigned or written anew. A life that had ended when the value was marked as new is ignored.
     ///
     /// @param assignment that of the string at the same place
     static long end(History all, Optional<Update> assignment) {
-        var latest = all.latest();
+        var latest =
+                all.of(Operation.Begin.class).isEmpty()
+                        ? all.latest()
+                        : all.where(life -> all.stream().noneMatch(it -> replaces(it, life)));
+        var marks = latest.of(Operation.Begin.class);
         var given =
                 latest.stream()
+                        .filter(life -> marks.stream().noneMatch(it -> hadEnded(life, it.time())))
                         .filter(life -> assignment.map(it -> counts(life, it, latest)).orElse(true))
                         .flatMapToLong(life -> given(life.operation()).stream())
                         .max();
         if (given.isPresent()
                 || assignment.isPresent()
+                || !marks.isEmpty()
                 || !latest.of(Operation.Free.class).isEmpty()) {
             return given.orElse(NEVER);
         }
@@ -34,6 +40,19 @@ final class Lives {
                 .mapToLong(Operation.Leave::until)
                 .max()
                 .orElse(NEVER);
+    }
+
+    /// The mark of a new value stands beside the life of its own transaction.
+    private static boolean replaces(Update later, Update life) {
+        return later.saw(life)
+                && !(later.operation() instanceof Operation.Begin && later.sharesCommit(life));
+    }
+
+    /// Whether an update has given a life that had ended by a later time.
+    static boolean hadEnded(Update life, HybridTime time) {
+        return life.operation() instanceof Operation.Give(var until, _)
+                && life.time().compareTo(time) < 0
+                && until <= time.millis();
     }
 
     /// The end of the life that an operation gives.

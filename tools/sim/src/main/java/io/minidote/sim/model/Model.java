@@ -288,7 +288,8 @@ public final class Model {
 
     private int compare(ReplicaId at, View view, BitSet covered, Collection<Place> some) {
         removals.judgeView(at, covered);
-        some.forEach(new Comparison(at, view, new Reader(covered, view.time().millis()))::of);
+        some.forEach(
+                new Comparison(at, view, new Reader(covered, view.time().millis()), removals)::of);
         return some.size();
     }
 }

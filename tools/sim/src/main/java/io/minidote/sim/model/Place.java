@@ -34,6 +34,9 @@ final class Place {
     /// The numbers of the commits that change it or its fields.
     final BitSet commits = new BitSet();
 
+    /// Used only at a key.
+    final WholeValues wholeValues = new WholeValues();
+
     Place(Location location) {
         this(location, null, null, location.key());
     }

@@ -44,7 +44,7 @@ record Reader(BitSet commits, long now, Map<Place, Long> drafted) {
                 all = all.where(update -> deletions.stream().allMatch(update::saw));
             }
         }
-        return all;
+        return place.key().wholeValues.without(all, commits, type, place.parent == null);
     }
 
     /// The end of the life that counts at a place, in milliseconds since 1970.

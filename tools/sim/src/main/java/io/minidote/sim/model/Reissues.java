@@ -168,6 +168,9 @@ record Reissues(Commits commits) {
                 return true;
             }
         }
+        if (place.key().wholeValues.hasUnseen(late, healed.commits())) {
+            return true;
+        }
         var unseen = unseen(place, type, late, healed);
         return switch (type.empty()) {
             case RemoveWinsSet _, DisableWinsFlag _, TwoPhaseSet _ -> !unseen.isEmpty();

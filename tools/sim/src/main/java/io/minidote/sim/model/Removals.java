@@ -8,6 +8,7 @@ import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.StringValue;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -132,6 +133,18 @@ public final class Removals {
                 && !forgotten.getOrDefault(replica, new BitSet()).intersects(knownTo.delivered);
     }
 
+    /// Whether the replica of a commit waited for the times that the replica of another one
+    /// reports, and these times were true.
+    boolean isAwaited(Commit other, Commit by) {
+        var origin = other.first.replica();
+        return !hasClockJumped
+                && wrongClock.isEmpty()
+                && !setBack.contains(origin)
+                && !other.isReissue()
+                && isMember(origin, by)
+                && isMember(by.first.replica(), by);
+    }
+
     /// Whether its replica knew no other member.
     boolean isUnopposed(Commit commit) {
         return admitted.keySet().stream().filter(it -> isMember(it, commit)).count() < 2;
@@ -144,6 +157,11 @@ public final class Removals {
             return;
         }
         var before = new Reader(commit.before(), Reader.BEFORE_ALL);
+        if (type == Expiry.TYPE
+                && before.history(place, type).latest().stream()
+                        .allMatch(it -> it.operation() instanceof Expiry.Operation.Begin)) {
+            return; // a mark is no life
+        }
         var isLife = type == Expiry.TYPE || type == Deletions.TYPE;
         if (isLife
                 ? !before.hasContent(place, Expected::mustExist)
@@ -167,10 +185,24 @@ public final class Removals {
 
         expires(commit, ending, end);
         var removal = new Collected(commit, ending, end);
-        if (!isLife && (collected.isEmpty() || !collected.getLast().equals(removal))) {
+        if (!isLife
+                && !makesWay(removal)
+                && (collected.isEmpty() || !collected.getLast().equals(removal))) {
             collected.add(removal);
             extensions.getOrDefault(ending, List.of()).forEach(each -> compare(removal, each));
         }
+    }
+
+    /// Whether a peer has written a new value after the end of the life. A replica treats that like
+    /// a write of its own client, which waits for no extension.
+    private static boolean makesWay(Collected removal) {
+        return Stream.of(Expiry.TYPE, StringValue.TYPE)
+                .flatMap(type -> removal.place.updates(type).stream())
+                .filter(it ->
+                        it.operation() instanceof Expiry.Operation.Begin
+                                || it.operation() instanceof StringValue.Operation.Assign)
+                .anyMatch(it ->
+                        !removal.commit.saw(it.commit()) && it.time().millis() >= removal.end);
     }
 
     /// A commit removes the content of a place, because it takes this end of its life for past.

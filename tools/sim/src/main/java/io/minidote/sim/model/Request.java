@@ -1,16 +1,19 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.transaction.Effect;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -59,17 +62,42 @@ final class Request {
         }
         var isKnown = begin(key, isOver || end <= execution.now());
         for (var step : steps) {
-            if (!isOver || step.effect() != null) {
+            if (step.key().type() != Replacements.TYPE && (!isOver || step.effect() != null)) {
                 isKnown &= add(step);
             }
         }
         addLogged(logged);
+        if (Capability.WHOLE_VALUES.isIn(execution.level()) && !first.isStrong()) {
+            addWholeValue(steps, logged);
+        }
         given.forEach(place -> removals.extended(commit, place));
         if (!isKnown) {
             ends.remove(key);
         }
         if (!(isOver && logged.isEmpty()) && hasSeenAll()) {
             ends.forEach((place, expected) -> judgeLife(place, expected, first.isStrong()));
+        }
+    }
+
+    /// An interactive transaction can't undo its replacement if its replica has changed the key
+    /// meanwhile. Only its log tells whether the replica saw such a change.
+    private void addWholeValue(List<Execution.Step> steps, List<Effect<?, ?, ?>> logged) {
+        if (steps.stream().anyMatch(it -> it.operation() instanceof Replacements.Operation.Whole)) {
+            key.wholeValues.replaced(
+                    commit,
+                    !execution.isInteractive()
+                            || logged.stream()
+                                    .noneMatch(it ->
+                                            it.effect().equals(Replacements.Operation.WHOLE)));
+        }
+        if (!steps.getFirst().sawContent()
+                && !execution.isInteractive()
+                && steps.stream()
+                        .noneMatch(it -> it.operation() instanceof StringValue.Operation.Assign)
+                && key.types().stream()
+                        .anyMatch(it ->
+                                key.expires(it) && reader.has(key, it, Expected::mustExist))) {
+            key.wholeValues.created(commit, execution.now());
         }
     }
 
@@ -296,7 +324,7 @@ final class Request {
 
     /// Adds the lives, and the effects on documents.
     private void addLogged(List<Effect<?, ?, ?>> logged) {
-        var lives = new LinkedHashMap<Place, Object>();
+        var lives = new LinkedHashMap<Place, List<Object>>();
         for (var effect : logged) {
             if (effect.key().type() == Expiry.TYPE
                     || effect.key().type() == JsonDocument.TYPE
@@ -307,7 +335,11 @@ final class Request {
                         commit.first,
                         (place, type, operation) -> {
                             if (type == Expiry.TYPE) {
-                                lives.put(place, operation);
+                                var own = lives.computeIfAbsent(place, _ -> new ArrayList<>());
+                                if (!(operation instanceof Expiry.Operation.Begin)) {
+                                    own.removeIf(it -> !(it instanceof Expiry.Operation.Begin));
+                                }
+                                own.add(operation);
                             } else if (type == Deletions.TYPE) {
                                 lives.remove(place);
                             } else if (type == JsonDocument.TYPE) {
@@ -316,7 +348,8 @@ final class Request {
                         });
             }
         }
-        lives.forEach((place, life) -> place.add(Expiry.TYPE, commit.update(life, null)));
+        lives.forEach((place, own) ->
+                own.forEach(life -> place.add(Expiry.TYPE, commit.update(life, null))));
     }
 
     /// An interactive transaction that lacks changes of its key also decides by these.

@@ -21,7 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Loads, copies and renames whole collections at the keys of the [Workload], whose other updates
-/// are concurrent with them at the source and at the destination.
+/// are concurrent with them at the source and at the destination. It also changes the
+/// [ReplacedKey].
 public final class WholeCopies {
 
     private static final List<DataType<?, ?, ?>> TYPES =
@@ -45,6 +46,8 @@ public final class WholeCopies {
             var refusals = new ArrayList<String>();
             if (chance.percent(12)) {
                 change(writing, chance.pick(TYPES), refusals);
+            } else if (chance.percent(25)) {
+                new ReplacedKey(writing, chance, refusals).change();
             }
             return refusals.isEmpty()
                     ? last.on(writing)

@@ -9,6 +9,8 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
 import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.Replacements;
 import io.minidote.crdt.json.path.DocumentEditor;
 import io.minidote.crdt.json.path.DocumentEditor.When;
 import io.minidote.crdt.json.path.DocumentError;
@@ -203,7 +205,22 @@ final class DocumentUpdates {
             when = request.isKeyword(i, "NX") ? When.ABSENT : When.PRESENT;
         }
         var value = toStore(request.word(3));
-        return editor(writing, request, path(request, 2)).set(value, when) ? Answer.OK : Answer.NIL;
+        var path = path(request, 2);
+        if (!editor(writing, request, path).set(value, when)) {
+            return Answer.NIL;
+        }
+        if (when != When.ABSENT) {
+            noteIfWhole(writing, request, 1, path);
+        }
+        return Answer.OK;
+    }
+
+    /// The assignment of a root also wins against older values of other types.
+    private static void noteIfWhole(Writing writing, Request request, int key, JsonPath path) {
+        if (path.isRoot()) {
+            var record = new Key<>(request.bucket(), request.word(key), Replacements.TYPE);
+            var _ = writing.update(record, Replacements.Operation.DOCUMENT);
+        }
     }
 
     /// As in Redis, all arguments are checked against the documents as they were before.
@@ -231,6 +248,7 @@ final class DocumentUpdates {
             all &=
                     new DocumentEditor(document, paths.get(i), budget)
                             .set(values.get(i), When.ALWAYS);
+            noteIfWhole(writing, request, 1 + 3 * i, paths.get(i));
         }
         return all ? Answer.OK : Answer.NIL;
     }

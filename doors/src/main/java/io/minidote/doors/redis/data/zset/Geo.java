@@ -27,8 +27,7 @@ import java.util.function.Function;
 /// Commands on places: sorted sets whose scores encode the position of each member.
 public final class Geo {
 
-    private static final String STORES =
-            "replaces what this replica has seen; concurrent adds survive";
+    private static final String STORES = "the newest replacement wins; concurrent adds survive";
 
     private static final String OPTIONS =
             " [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT count [ANY]] [ASC|DESC]";

@@ -44,8 +44,7 @@ public final class SortedSets {
     private static final String TAKES =
             "removes what this replica has seen; concurrent adds and increments " + "survive";
     static final String POPS = "two replicas may return the same member";
-    private static final String STORES =
-            "replaces what this replica has seen; concurrent adds survive";
+    private static final String STORES = "the newest replacement wins; concurrent adds survive";
 
     private static final String WEIGHTS =
             " [WEIGHTS weight [weight …]] [AGGREGATE SUM|MIN|MAX|COUNT]";
@@ -354,14 +353,15 @@ public final class SortedSets {
         return CopyLimit.copy(
                 writing,
                 members.stream().mapToLong(each -> each.member().weight()).sum(),
-                () -> overwrite(writing, request, members));
+                () ->
+                        KeySpace.replace(
+                                writing,
+                                request.bucket(),
+                                request.word(1),
+                                () -> fill(writing, request, members)));
     }
 
-    private static Answer overwrite(Writing writing, Request request, List<Scored> members) {
-        var cleared = KeySpace.clear(writing, request.bucket(), request.word(1));
-        if (cleared instanceof Answer.Failure) {
-            return cleared;
-        }
+    private static Answer fill(Writing writing, Request request, List<Scored> members) {
         if (members.isEmpty()) {
             return Answer.ZERO;
         }

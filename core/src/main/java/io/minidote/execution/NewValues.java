@@ -1,0 +1,136 @@
+package io.minidote.execution;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.crdt.MultiValueRegister;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Replacements;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.json.JsonEffect;
+import io.minidote.state.Location;
+import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The rules for a value that is created or assigned after the end of a life that its replica has
+/// not received.
+///
+/// The request marks the value by [Expiry.Operation.Begin], so that life does not count for it. The
+/// replicas that have the life remove the expired content before they accept the new one, as they
+/// would before a write of their own clients.
+///
+/// A mark costs an effect, and memory until it is stable. So a replica writes none while it has all
+/// updates that the members made until a short
+/// [tolerance][io.minidote.replica.ExpirySettings#tolerance] ago. A life that it lacks has then
+/// ended at most that long ago.
+public final class NewValues {
+
+    private NewValues() {}
+
+    /// Whether an effect assigns the whole value of an object other than a string.
+    static boolean assigns(@Nullable Object effect) {
+        return switch (effect) {
+            case LastWriterWinsRegister.Operation.Assign _, MultiValueRegister.Operation.Assign _ ->
+                    true;
+            case JsonEffect json ->
+                    json.changes().stream()
+                            .anyMatch(it -> it instanceof JsonEffect.Assign && it.path().isEmpty());
+            case null, default -> false;
+        };
+    }
+
+    /// The field whose string an operation creates by an increment or edit, or whose time to live
+    /// it keeps for an assignment. Null for all other operations.
+    static @Nullable Bytes field(RecursiveResetMap visible, @Nullable Object operation) {
+        if (!(operation instanceof RecursiveResetMap.Operation.Update(var change))) {
+            return null;
+        }
+        var name = change.field().key();
+        var isNew =
+                switch (change.operation()) {
+                    case StringValue.Operation.Assign _ -> false;
+                    case StringValue.Operation _ ->
+                            !visible.get(new Field<>(name, StringValue.TYPE)).exists();
+                    default -> Expiry.Operation.KEEP.equals(change.operation());
+                };
+        return isNew ? name : null;
+    }
+
+    /// The expired content that the new values of a peer's transaction take the place of.
+    ///
+    /// @param tagged not applied yet
+    /// @param isLate whether assignments of strings count, which have no mark
+    public static List<Expired> displaced(
+            WorkingState state, Tagged<Transaction> tagged, boolean isLate, HybridTime now) {
+        if (state.expiryIndex().isEmpty() || !isLate && !hasMark(tagged.payload())) {
+            return List.of(); // nearly always
+        }
+        var time = tagged.time().compareTo(now) < 0 ? tagged.time() : now;
+        var expired = new LinkedHashSet<Expired>();
+        NamedChange.forEach(
+                tagged.payload(),
+                change -> {
+                    if ((change.effect() instanceof Expiry.Operation.Begin
+                                    || change.effect() instanceof StringValue.Effect.Assign)
+                            && hasEndedUnseen(state, change, tagged.seen(), time)) {
+                        expired.add(new Expired(change.location(), change.field()));
+                    }
+                });
+        return new ArrayList<>(expired);
+    }
+
+    /// The keys whose values of this replica lose against the documents of a peer's transaction.
+    ///
+    /// @param tagged not applied yet
+    /// @param mayChange the keys that this replica may empty
+    public static List<Location> beatenByDocuments(
+            WorkingState state, Tagged<Transaction> tagged, Predicate<Location> mayChange) {
+        var beaten = new ArrayList<Location>(0);
+        var effects = tagged.payload().effects();
+        for (var i = 0; i < effects.size(); i++) {
+            if (!(effects.get(i).effect() instanceof Replacements.Operation.Document)) {
+                continue;
+            }
+            var at = Location.of(effects.get(i).key());
+            var slot = state.slot(at);
+            var conflicts =
+                    new ReplacementConflicts(
+                            at, slot, state.lostWrites(), ReplacementConflicts.Listener.NONE);
+            if (slot.size() > (slot.has(JsonDocument.TYPE) ? 1 : 0)
+                    && mayChange.test(at)
+                    && conflicts.givesWay(
+                            tagged.seen()::contains, tagged.first().replica(), tagged.time())) {
+                beaten.add(at);
+            }
+        }
+        return beaten;
+    }
+
+    private static boolean hasMark(Transaction transaction) {
+        var effects = transaction.effects();
+        for (var i = 0; i < effects.size(); i++) {
+            if (effects.get(i).beginsValue()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasEndedUnseen(
+            WorkingState state, NamedChange change, VectorClock seen, HybridTime time) {
+        var slot = change.objectsIn(state.slot(change.location()));
+        var lives = slot.get(Expiry.TYPE);
+        // A map shows only the life that counts.
+        var life = change.field().isEmpty() ? lives.beside(slot.get(StringValue.TYPE)) : lives;
+        return life.isOver(time) && !life.isStable(seen) && slot.showsAny(false, HybridTime.ZERO);
+    }
+}

@@ -1,0 +1,374 @@
+package io.minidote.doors.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.doors.redis.options.Admin;
+import io.minidote.doors.redis.options.NodeInfo;
+import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.state.Digest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A replacement of a whole value is an assignment, for all types and commands. The cases of a test
+/// have a key each, and share one partition, which cuts a off from b and c.
+///
+/// In a command, `$k` is the key, `$v` is a number that tells the sites apart, and `$s` is a key
+/// with a value from the same site.
+@Timeout(120)
+class AssignmentsTest {
+
+    /// @param add adds `$v` to `$k`
+    /// @param read shows the whole value of `$k`
+    private record Type(String add, String read) {}
+
+    private record Way(Type type, String commands) {}
+
+    private static final Type STRING = new Type("SET $k $v", "GET $k");
+    private static final Type NUMBER = new Type("INCRBY $k $v", "GET $k");
+    private static final Type HASH = new Type("HSET $k f$v $v", "HGETALL $k");
+    private static final Type SET = new Type("SADD $k $v", "SMEMBERS $k");
+    private static final Type SCORES = new Type("ZINCRBY $k $v m$v", "ZRANGE $k 0 -1 WITHSCORES");
+    private static final Type PLACES = new Type("GEOADD $k $v $v m$v", "ZRANGE $k 0 -1");
+    private static final Type LIST = new Type("RPUSH $k $v", "LRANGE $k 0 -1");
+    private static final Type STREAM = new Type("XADD $k 9-$v f $v", "XRANGE $k - +");
+    private static final Type ESTIMATE = new Type("PFADD $k $v", "PFCOUNT $k");
+    private static final Type JSON = new Type("JSON.SET $k $ [$v]", "JSON.GET $k");
+    private static final Type COUNTER =
+            new Type(
+                    "MINIDOTE.UPDATE 0 counter_pn $k increment $v",
+                    "MINIDOTE.READ 0 counter_pn $k");
+
+    private static final List<Type> TYPES =
+            List.of(STRING, NUMBER, HASH, SET, SCORES, LIST, STREAM, ESTIMATE, JSON, COUNTER);
+
+    private static final List<Way> STORES =
+            List.of(
+                    new Way(STRING, "SET $k $v"),
+                    new Way(STRING, "BITOP OR $k $s"),
+                    new Way(JSON, "JSON.SET $k $ [$v]"),
+                    new Way(JSON, "JSON.MSET $k $ [$v]"),
+                    new Way(SET, "SUNIONSTORE $k $s"),
+                    new Way(SET, "SINTERSTORE $k $s"),
+                    new Way(SET, "SDIFFSTORE $k $s none"),
+                    new Way(SCORES, "ZUNIONSTORE $k 1 $s"),
+                    new Way(SCORES, "ZINTERSTORE $k 1 $s"),
+                    new Way(SCORES, "ZDIFFSTORE $k 1 $s"),
+                    new Way(SCORES, "ZRANGESTORE $k $s 0 -1"),
+                    new Way(PLACES, "GEOSEARCHSTORE $k $s FROMLONLAT 0 0 BYRADIUS 9000 km"),
+                    new Way(PLACES, "GEORADIUS $s 0 0 9000 km STORE $k"),
+                    new Way(LIST, "SORT $s STORE $k"));
+
+    private static final List<String> COPIES =
+            List.of(
+                    "RENAME $s $k",
+                    "COPY $s $k REPLACE",
+                    "RESTORE $k 0 $dump REPLACE",
+                    "DEL $k; COPY $s $k DB 1; SELECT 1; MOVE $k 0; SELECT 0",
+                    "MULTI; RENAME $s $k; EXEC",
+                    "MINIDOTE.BEGIN; COPY $s $k REPLACE; MINIDOTE.COMMIT");
+
+    private static final String KEEPING = "HSETEX $k KEEPTTL FIELDS 1 f $v";
+
+    private final Replicas replicas = Replicas.running("a", "b", "c");
+    private final List<RedisDoor> doors = new ArrayList<>();
+    private final List<RespClient> clients = new ArrayList<>();
+    private final SoftAssertions softly = new SoftAssertions();
+    private RespClient a;
+    private RespClient b;
+
+    @BeforeEach
+    void open() throws IOException {
+        replicas.stopTime();
+        for (var name : List.of("a", "b", "c")) {
+            doors.add(
+                    RedisDoor.open(
+                            RedisDoorOptions.at(0),
+                            replicas.node(name),
+                            Admin.none(),
+                            NodeInfo.none()));
+            clients.add(new RespClient(doors.getLast().address(), StandardCharsets.ISO_8859_1));
+        }
+        a = clients.get(0);
+        b = clients.get(1);
+        pass(1_500);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (var client : clients) {
+            client.close();
+        }
+        doors.forEach(RedisDoor::close);
+        softly.assertAll();
+    }
+
+    private static List<Way> ways() {
+        return Stream.concat(
+                        STORES.stream(),
+                        TYPES.stream()
+                                .flatMap(type -> COPIES.stream().map(it -> new Way(type, it))))
+                .toList();
+    }
+
+    /// One way for each type, and the assignments of strings and documents.
+    private static List<Way> kinds() {
+        return Stream.concat(
+                        Stream.of(STORES.get(0), STORES.get(2)),
+                        TYPES.stream().map(type -> new Way(type, COPIES.getFirst())))
+                .toList();
+    }
+
+    private void pass(long millis) {
+        for (var left = millis; left > 0; left -= 100) {
+            replicas.pass(Duration.ofMillis(Math.min(100, left)));
+        }
+    }
+
+    private void heal() {
+        replicas.reconnect();
+        pass(4_000);
+        var view = replicas.node("a").view();
+        for (var node : replicas.nodes()) {
+            assertThat(Digest.of(node.view(), view.clock()))
+                    .isEqualTo(Digest.of(view, view.clock()));
+        }
+    }
+
+    /// @return the last answer
+    private static String run(RespClient at, String commands, String key, int value)
+            throws IOException {
+        var answer = "";
+        var source = key + ":" + value;
+        for (var command : commands.split("; ")) {
+            var words = new ArrayList<String>();
+            for (var word : command.split(" ")) {
+                words.add(
+                        word.equals("$dump")
+                                ? at.askBytes("DUMP", source)
+                                : word.replace("$k", key)
+                                        .replace("$s", source)
+                                        .replace("$v", Integer.toString(value)));
+            }
+            answer = at.ask(words.toArray(String[]::new));
+            assertThat(answer).as(command).doesNotStartWith("-");
+        }
+        return answer;
+    }
+
+    private static void replace(RespClient at, Way way, String key, int value) throws IOException {
+        var _ = run(at, way.type.add, key + ":" + value, value);
+        var _ = run(at, way.commands, key, value);
+    }
+
+    private static String read(RespClient at, Type type, String key) throws IOException {
+        return at.ask("TYPE", key) + at.ask(type.read.replace("$k", key).split(" "));
+    }
+
+    private void allShow(Type type, String key, String expected, Object what) throws IOException {
+        for (var client : clients) {
+            softly.assertThat(read(client, type, key)).as("%s", what).isEqualTo(expected);
+        }
+    }
+
+    private long lost(String node, String key) {
+        return replicas.node(node).lost().stream()
+                .filter(write -> write.key().key().text().equals(key))
+                .count();
+    }
+
+    /// @param olderAtA whether the isolated site writes first
+    private void newerWins(List<Way> older, List<Way> newer, boolean olderAtA) throws IOException {
+        var first = olderAtA ? a : b;
+        var second = olderAtA ? b : a;
+        replicas.isolate("a");
+        for (var i = 0; i < older.size(); i++) {
+            replace(first, older.get(i), "k" + i, 1);
+        }
+        pass(100);
+        var expected = new ArrayList<String>();
+        for (var i = 0; i < newer.size(); i++) {
+            replace(second, newer.get(i), "k" + i, 2);
+            expected.add(read(second, newer.get(i).type, "k" + i));
+        }
+        heal();
+        for (var i = 0; i < newer.size(); i++) {
+            var what = older.get(i) + " and then " + newer.get(i);
+            allShow(newer.get(i).type, "k" + i, expected.get(i), what);
+            softly.assertThat(lost(olderAtA ? "a" : "b", "k" + i)).as(what).isEqualTo(1);
+            softly.assertThat(lost(olderAtA ? "b" : "a", "k" + i)).as(what).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ofTwoReplacementsTheNewerWinsAndTheOtherIsListed(boolean exists) throws IOException {
+        var ways = ways();
+        for (var i = 0; exists && i < ways.size(); i++) {
+            var _ = run(a, ways.get(i).type.add, "k" + i, 3);
+        }
+        newerWins(ways, ways, exists);
+    }
+
+    @Test
+    void theSameHoldsAcrossTypes() throws IOException {
+        var older = new ArrayList<Way>();
+        var newer = new ArrayList<Way>();
+        for (var one : kinds()) {
+            for (var other : kinds()) {
+                older.add(one);
+                newer.add(other);
+            }
+        }
+        newerWins(older, newer, true);
+    }
+
+    @Test
+    void addsAndIncrementsSurviveAtTheSiteThatLoses() throws IOException {
+        var ways = ways().stream().filter(it -> it.type != STRING && it.type != JSON).toList();
+        replicas.isolate("a");
+        for (var i = 0; i < ways.size(); i++) {
+            replace(a, ways.get(i), "k" + i, 1);
+            var _ = run(a, ways.get(i).type.add, "k" + i, 4);
+        }
+        pass(100);
+        for (var i = 0; i < ways.size(); i++) {
+            replace(b, ways.get(i), "k" + i, 2);
+        }
+        heal();
+        for (var i = 0; i < ways.size(); i++) {
+            var type = ways.get(i).type;
+            var _ = run(a, type.add, "both" + i, 2);
+            var _ = run(a, type.add, "both" + i, 4);
+            if (type == LIST) {
+                softly.assertThat(b.ask("SORT", "k" + i)).isEqualTo(a.ask("SORT", "both" + i));
+            } else {
+                allShow(type, "k" + i, read(a, type, "both" + i), ways.get(i));
+            }
+        }
+    }
+
+    @Test
+    void aStoreIntoItsSourceGivesTheNewerResultEvenIfThatIsEmpty() throws IOException {
+        var _ = run(a, "SADD q x y; SADD x x; SADD y y; SADD p x", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "SDIFFSTORE q q x; SUNIONSTORE p p y; SUNIONSTORE o x", "", 0);
+        pass(100);
+        var _ = run(b, "SDIFFSTORE q q y; SDIFFSTORE p p x; SUNIONSTORE o none", "", 0);
+        heal();
+        allShow(SET, "q", read(a, SET, "x"), "q");
+        allShow(SET, "p", read(a, SET, "none"), "p");
+        allShow(SET, "o", read(a, SET, "none"), "o");
+    }
+
+    @Test
+    void aReplacementHasItsOwnTimeToLiveOrANewerOne() throws IOException {
+        var _ = run(a, "SADD s x; SADD short x; EXPIRE short 100; SADD k1 x; SADD k3 x", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "EXPIRE k1 50; COPY s k2; EXPIRE k2 5000", "", 0);
+        pass(100);
+        var _ = run(b, "SUNIONSTORE k1 s; COPY short k2; SUNIONSTORE k3 s", "", 0);
+        pass(100);
+        var _ = run(a, "EXPIRE k3 50", "", 0);
+        var newer = a.ask("PEXPIRETIME", "k3");
+        heal();
+        for (var client : clients) {
+            assertThat(client.ask("TTL", "k1")).isEqualTo(":-1");
+            assertThat(client.ask("PEXPIRETIME", "k2")).isEqualTo(b.ask("PEXPIRETIME", "short"));
+            assertThat(client.ask("PEXPIRETIME", "k3")).isEqualTo(newer);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20_000})
+    void aTimeToLiveEndsNoValueThatIsAssignedAfterIt(int further) throws IOException {
+        var ways = new ArrayList<>(ways());
+        TYPES.forEach(type -> ways.add(new Way(type, "DEL $k; " + type.add)));
+        TYPES.forEach(type -> ways.add(new Way(type, "MULTI; DEL $k; " + type.add + "; EXEC")));
+        ways.add(new Way(NUMBER, "SET $k $v KEEPTTL"));
+        for (var i = 0; i < ways.size(); i++) {
+            var _ = run(a, ways.get(i).type.add, "k" + i, 3);
+        }
+        replicas.isolate("a");
+        for (var i = 0; i < ways.size(); i++) {
+            var _ = run(a, "PEXPIRE $k 800", "k" + i, 1);
+        }
+        staysAfterTheDeadline(ways, further);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20_000})
+    void aValueThatIsCreatedAfterTheEndOfAnotherStaysAlone(int further) throws IOException {
+        var ways = new ArrayList<Way>();
+        replicas.isolate("a");
+        for (var ended : TYPES) {
+            for (var type : TYPES) {
+                for (var own : List.of("", "; EXPIRE $k 900")) {
+                    var _ = run(a, ended.add + "; PEXPIRE $k 800", "k" + ways.size(), 1);
+                    ways.add(new Way(type, "MULTI; " + type.add + own + "; EXEC"));
+                }
+            }
+        }
+        staysAfterTheDeadline(ways, further);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20_000})
+    void theSameHoldsForFields(int further) throws IOException {
+        var creating = List.of("HSET $k f $v", "HINCRBY $k f $v", "HINCRBYFLOAT $k f $v");
+        var ways = new ArrayList<Way>();
+        for (var i = 0; i < 20; i++) {
+            var _ = run(a, "HSET $k other 1" + (i < 4 ? " f 3" : ""), "k" + i, 3);
+        }
+        replicas.isolate("a");
+        for (var write : Stream.concat(creating.stream(), Stream.of(KEEPING)).toList()) {
+            var _ = run(a, "HPEXPIRE $k 800 FIELDS 1 f", "k" + ways.size(), 1);
+            ways.add(new Way(HASH, write.equals(KEEPING) ? write : "HDEL $k f; " + write));
+        }
+        for (var ended : creating) {
+            for (var write : Stream.concat(creating.stream(), Stream.of(KEEPING)).toList()) {
+                var _ = run(a, ended + "; HPEXPIRE $k 800 FIELDS 1 f", "k" + ways.size(), 1);
+                ways.add(new Way(HASH, write));
+            }
+        }
+        staysAfterTheDeadline(ways, further);
+    }
+
+    private void staysAfterTheDeadline(List<Way> ways, int further) throws IOException {
+        pass(1_000);
+        var expected = new ArrayList<String>();
+        for (var i = 0; i < ways.size(); i++) {
+            replace(b, ways.get(i), "k" + i, 2);
+            expected.add(read(b, ways.get(i).type, "k" + i));
+        }
+        pass(further);
+        heal();
+        pass(15_000); // expired content is collected
+        for (var i = 0; i < ways.size(); i++) {
+            allShow(ways.get(i).type, "k" + i, expected.get(i), i + " " + ways.get(i));
+        }
+    }
+
+    @Test
+    void addsAndValuesFromBeforeTheDeadlineStillExpire() throws IOException {
+        var _ = run(a, "SADD old x; JSON.SET document $ 1", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "PEXPIRE old 800; PEXPIRE document 2000; INCR new; PEXPIRE new 2000", "", 0);
+        pass(1_000);
+        var _ = run(b, "SADD old y; JSON.SET document $ 2; INCR new", "", 0);
+        heal();
+        for (var client : clients) {
+            assertThat(client.ask("EXISTS", "old", "document", "new")).isEqualTo(":0");
+        }
+    }
+}
