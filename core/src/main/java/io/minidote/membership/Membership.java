@@ -8,9 +8,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -617,29 +619,41 @@ public record Membership(
         if (retired.isEmpty()) {
             return clock; // nearly always
         }
-        var abridged = clock;
+        var redundant = new TreeMap<ReplicaId, Long>();
         for (var each : retired.entrySet()) {
             var retirement = each.getValue();
             if (clock.get(each.getKey()) == retirement.at()
                     && clock.contains(retirement.by())
                     && reader.contains(retirement.by())) {
-                abridged = abridged.cutTo(each.getKey(), 0);
+                redundant.put(each.getKey(), 0L);
             }
         }
-        return abridged;
+        return clock.with(redundant);
     }
 
     /// `clock` with the entries that [#abridged] has left out.
     public VectorClock completed(VectorClock clock) {
-        var completed = clock;
-        for (var before = VectorClock.EMPTY; !before.equals(completed); ) {
-            before = completed;
-            for (var each : retired.entrySet()) {
-                if (completed.contains(each.getValue().by())) {
-                    completed = completed.with(each.getKey(), each.getValue().at());
+        if (retired.isEmpty()) {
+            return clock; // nearly always
+        }
+        // The replica that has ended a forgetting may have retired, too.
+        var endedBy = new HashMap<ReplicaId, List<ReplicaId>>(); // never iterated
+        retired.forEach((replica, end) ->
+                endedBy.computeIfAbsent(end.by().replica(), _ -> new ArrayList<>()).add(replica));
+        var restored = new TreeMap<ReplicaId, Long>();
+        var open = new ArrayDeque<>(clock.replicas());
+        while (!open.isEmpty()) {
+            var by = open.remove();
+            var known = restored.getOrDefault(by, clock.get(by));
+            for (var replica : endedBy.getOrDefault(by, List.of())) {
+                var end = Objects.requireNonNull(retired.get(replica));
+                if (end.by().counter() <= known
+                        && clock.get(replica) < end.at()
+                        && restored.put(replica, end.at()) == null) {
+                    open.add(replica);
                 }
             }
         }
-        return completed;
+        return clock.with(restored);
     }
 }

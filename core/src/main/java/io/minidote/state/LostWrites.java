@@ -18,6 +18,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonEffect;
+import io.minidote.crdt.json.Losses;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -68,7 +69,11 @@ public final class LostWrites {
     /// One assignment may set several fields or members.
     private record Place(Dot dot, Key<?, ?, ?> key, Bytes field) {}
 
-    public record DocumentUpdate(Key<?, ?, ?> key, JsonEffect effect, Stamp stamp) {}
+    private record Group(Key<?, ?, ?> key, Losses.Group entries) {}
+
+ private static final int MOST_GROUPS = 10_000;
+
+ public record DocumentUpdate(Key<?, ?, ?> key, JsonEffect effect, Stamp stamp) {}
 
     private final ReplicaId self;
 
@@ -80,6 +85,10 @@ public final class LostWrites {
     /// The places of [#latest]. A write that is shown again may lose again, but is listed once.
     private final Set<Place> places = new HashSet<>(); // never iterated
 
+    /// The groups of entries in documents that were listed since the last event of this replica.
+    private final Set<Group> groups = new HashSet<>(); // never iterated
+
+    private long groupsUpTo;
     private long count;
     private long nameBytes;
     private VectorClock restored = VectorClock.EMPTY;
@@ -161,7 +170,13 @@ public final class LostWrites {
         if (!after.content().isContested()) {
             return;
         }
-        var losses = after.lossesSince(before, self);
+        var own = delivered.get().get(self);
+        if (own != groupsUpTo || groups.size() > MOST_GROUPS || isOwn(updates.getFirst().stamp.dot())) {
+            groups.clear();
+            groupsUpTo = own;
+        }
+        var document = updates.getFirst().key;
+        var losses = after.lossesSince(before, self).skipping(it -> groups.add(new Group(document, it)));
         var known = new HashSet<Place>(); // never iterated
         for (var each : updates) {
             note(

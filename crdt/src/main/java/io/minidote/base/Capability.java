@@ -10,6 +10,10 @@ public enum Capability {
     CHAINED_BATCHES(8),
     /// An edge fetches a state in place of a transaction beyond its `limit.transaction`.
     OWN_LIMITS_OF_EDGES(8),
+    /// Moves in a sequence that name the places which they leave, and rotations of lists as moves.
+    PLACED_MOVES(8),
+    /// Objects of merge patches that compete with other values by time, and ranks of edits by time.
+    TIMED_DOCUMENTS(8),
     /// Peers without TLS prove a password.
     PEER_PASSWORDS(8),
     /// Assignments of strings and scores that undo the increments they have seen.

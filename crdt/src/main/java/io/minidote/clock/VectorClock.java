@@ -146,7 +146,7 @@ public final class VectorClock {
 
     /// This set with exactly the first so many events of each replica in `exactly`, made in one
     /// step: one by one, many of them would copy the clock as often.
-    VectorClock with(SortedMap<ReplicaId, Long> exactly) {
+    public VectorClock with(SortedMap<ReplicaId, Long> exactly) {
         if (exactly.isEmpty()) {
             return this;
         }

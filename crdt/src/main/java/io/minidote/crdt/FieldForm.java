@@ -162,6 +162,23 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
     }
 
     @Override
+    public boolean isInert(Crdt<?, ?, ?> object) {
+        return isTrace(object)
+                || object instanceof Deletions
+                || object instanceof Expiry expiry
+                        && expiry.lives().entries().stream()
+                                .allMatch(life -> life.value().kind() == Expiry.Kind.LEFT);
+    }
+
+    @Override
+    public @Nullable DotSet resettable(Crdt<?, ?, ?> object) {
+        if (object instanceof StringValue string) {
+            return string.edits().isEmpty() ? string.adjusted().assigned().dots() : null;
+        }
+        return object instanceof Expiry expiry ? expiry.lives().dots() : DotSet.EMPTY;
+    }
+
+    @Override
     public @Nullable DotSet dots(Crdt<?, ?, ?> object) {
         return object instanceof StringValue string
                         && string.adjusted().totals().isEmpty()

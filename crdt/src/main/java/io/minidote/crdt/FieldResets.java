@@ -72,12 +72,33 @@ record FieldResets(Fields base, boolean dropsLives) {
                 });
     }
 
+    /// Applies the resets of some fields.
+    Fields remove(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
+        var rest = base.apply(resets, stamp);
+        if (rest.shown() == 0) {
+            var entries = rest.objects().resets();
+            entries.noteSurvivors(entries.besideInert() != null);
+        }
+        return rest;
+    }
+
     /// Applies resets, and removes from all strings the assignments and edits that their stamp has
     /// seen. Only the remaining objects are written.
     Fields clear(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
+        var reached = base.objects().resets().reachedBy(stamp, resets);
+        var rest =
+                reached == null
+                        ? clearAll(resets, stamp)
+                        : base.apply(resets, stamp)
+                                .change(reached, (_, object) -> withoutSeen(object, stamp));
+        rest.objects().resets().noteSurvivors(reached != null);
+        return rest;
+    }
+
+    private Fields clearAll(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
         if (!(resets instanceof LazyList<?>)
                 && resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
-            return new FieldResets(base.apply(resets, stamp), dropsLives).clear(List.of(), stamp);
+            return new FieldResets(base.apply(resets, stamp), dropsLives).clearAll(List.of(), stamp);
         }
         if (base.objects().resets().hides(resets)) {
             var result =

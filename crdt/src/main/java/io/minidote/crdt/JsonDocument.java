@@ -66,6 +66,11 @@ public record JsonDocument(Content content, Shortening shortening)
         return outcome(() -> content.prepare(operation, self, level, shortening));
     }
 
+    @Override
+    public JsonEffect underRules(JsonEffect effect, Stamp stamp, int level) {
+        return Capability.TIMED_DOCUMENTS.isIn(level) ? content.timed(effect, stamp) : effect;
+    }
+
     private static <T> Prepared<T> outcome(Supplier<Optional<T>> preparation) {
         try {
             return preparation.get().map(Prepared::as).orElseGet(Prepared::nothing);
@@ -234,6 +239,16 @@ public record JsonDocument(Content content, Shortening shortening)
             return state.content().isCompact() && state.shortening().isEmpty()
                     ? Integer.MAX_VALUE
                     : 0;
+        }
+
+        @Override
+        public int effectLevel(JsonEffect effect) {
+            return effect.hasPatches() ? Capability.TIMED_DOCUMENTS.level() : 0;
+        }
+
+        @Override
+        public int stateLevel(JsonDocument state) {
+            return state.content().hasPatches() ? Capability.TIMED_DOCUMENTS.level() : 0;
         }
 
         @Override

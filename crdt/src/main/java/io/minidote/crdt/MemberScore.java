@@ -163,6 +163,11 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         }
 
         @Override
+        public DotSet resettable(MemberScore score) {
+            return score.adjusted.assigned().dots();
+        }
+
+        @Override
         public @Nullable DotSet dots(MemberScore score) {
             return score.adjusted.totals().isEmpty() ? score.adjusted.assigned().dots() : null;
         }

@@ -340,7 +340,7 @@ public record RecursiveResetMap(Fields fields)
             case Operation.Assign assign ->
                     Prepared.as(FieldAssignments.prepare(assign, fields, 0));
             case Operation.Remove(var gone) -> reset(withLives(gone), self);
-            case Operation.Reset() -> reset(fields.living(), self);
+            case Operation.Reset() -> reset(resettable(), self);
             case Operation.ResetWithLives() ->
                     Prepared.as(
                             new Effect.ClearWithLives(
@@ -420,6 +420,13 @@ public record RecursiveResetMap(Fields fields)
                                                 && object.exists()
                                                 && !fields.isHidden(field));
         return some.isEmpty() ? Optional.empty() : Optional.of(new Operation.Remove(some));
+    }
+
+    /// The fields for a reset. The remains of earlier removals can be many while a member is away,
+    /// and are left out where that saves a pass over them.
+    private Collection<Field<?, ?, ?>> resettable() {
+        var changed = fields.objects().resets().besideInert();
+        return changed == null ? fields.living() : withLives(changed);
     }
 
     /// Removing a string also removes its expiry.
@@ -536,7 +543,7 @@ public record RecursiveResetMap(Fields fields)
                 switch (effect) {
                     case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
                     case Effect.Assign(var all) -> FieldAssignments.apply(all, fields, stamp);
-                    case Effect.Remove(var resets) -> fields.apply(resets, stamp);
+                    case Effect.Remove(var resets) -> new FieldResets(fields).remove(resets, stamp);
                     case Effect.Clear(var resets) -> new FieldResets(fields).clear(resets, stamp);
                     case Effect.ClearWithLives(var resets) ->
                             new FieldResets(fields, true).clear(resets, stamp);

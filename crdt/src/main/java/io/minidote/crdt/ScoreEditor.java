@@ -15,6 +15,7 @@ import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.BulkEntries;
 import io.minidote.crdt.entries.BulkForm;
@@ -55,6 +56,16 @@ final class ScoreEditor {
     static ScoredSet changeAll(ScoredSet set, List<EntryMap.Merged<Bytes, MemberScore>> batch) {
         var editor = new ScoreEditor(set);
         batch.forEach(each -> editor.put(each.key(), each.before(), each.after()));
+        return editor.build();
+    }
+
+    /// Resets some members, and those with increases that the issuer had seen.
+    static ScoredSet reset(ScoredSet set, List<Bytes> some, List<Seen> increased, Stamp stamp) {
+        var increases = new LinkedHashMap<Bytes, List<OriginTotals.Seen>>();
+        increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
+        some.forEach(member -> increases.putIfAbsent(member, List.of()));
+        var editor = new ScoreEditor(set);
+        increases.forEach((member, seen) -> editor.change(member, one -> one.reset(seen, stamp)));
         return editor.build();
     }
 

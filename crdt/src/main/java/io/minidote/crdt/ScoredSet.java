@@ -519,18 +519,26 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     /// @param isWhole false if earlier increases of its transaction may remain
     private ScoredSet reset(List<Seen> increased, Stamp stamp, boolean isWhole) {
+        var reached = members.resets().reachedBy(stamp, increased);
+        var rest =
+                reached == null
+                        ? resetAll(increased, stamp, isWhole)
+                        : ScoreEditor.reset(this, reached, increased, stamp);
+        rest.members.resets().noteSurvivors(reached != null);
+        return rest;
+    }
+
+    private ScoredSet resetAll(List<Seen> increased, Stamp stamp, boolean isWhole) {
         if (members.resets().hides(increased)) {
             return ScoreEditor.resetHiding(this, increased, stamp, isWhole);
         }
+        if (members.isSparse()) {
+            var living = new ArrayList<Bytes>(size());
+            ranking().forEach(each -> living.add(each.member()));
+            return ScoreEditor.reset(this, living, increased, stamp);
+        }
         var increases = new LinkedHashMap<Bytes, List<OriginTotals.Seen>>();
         increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
-        if (members.isSparse()) {
-            ranking().forEach(each -> increases.putIfAbsent(each.member(), List.of()));
-            var editor = new ScoreEditor(this);
-            increases.forEach(
-                    (member, seen) -> editor.change(member, one -> one.reset(seen, stamp)));
-            return editor.build();
-        }
         BiFunction<Bytes, MemberScore, MemberScore> rule =
                 (member, score) ->
                         MemberScore.of(

@@ -121,6 +121,15 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             }
         }
 
+        /// A move whose cost does not grow with earlier moves of its elements. Needs format level 8.
+        ///
+        /// @param places one or more: those at which its issuer saw the elements, in their order
+        record MoveFrom(Move move, List<Names> places) implements Effect {
+            public MoveFrom {
+                places = List.copyOf(places);
+            }
+        }
+
         /// Removes the elements whose inserts it has seen, and marks removed ones once more. So its
         /// cost grows with the removals that are not yet stable.
         record Reset() implements Effect {}
@@ -194,8 +203,8 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return runs.elements().indexOf(element, from, to, true);
     }
 
-    /// Visits the indexes of the elements that an insert, a delete or a set names, as far as they
-    /// exist.
+    /// Visits the indexes of the elements that an insert, a delete, a set or a move from named places
+    /// concerns, as far as they exist.
     public void indexesOf(Effect effect, Dot dot, LongConsumer action) {
         switch (effect) {
             case Effect.Insert(_, var elements) ->
@@ -203,6 +212,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                             new Names(Position.of(dot, 0), elements.size() == 1, elements.size()),
                             action);
             case Effect.Delete(var names) -> names.forEach(each -> indexesOf(each, action));
+            case Effect.MoveFrom(var move, _) -> move.names().forEach(each -> indexesOf(each, action));
             case Effect.Set(var name, _) ->
                     Optional.ofNullable(runs.showing(name))
                             .map(Place::shownBefore)
@@ -212,8 +222,8 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     private void indexesOf(Names names, LongConsumer action) {
-        for (var place : runs.holding(names)) {
-            var stretch = place.run().stretch(names);
+        for (var place : runs.showing(names)) {
+ var stretch = place.run().stretch(names);
             var first = place.before() + place.run().indexOf(stretch.first());
             LongStream.range(first, first + stretch.shown()).forEach(action);
         }
@@ -312,6 +322,13 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                         Moving.latest(moved, self)));
     }
 
+    @Override
+    public Effect underRules(Effect effect, Stamp stamp, int level) {
+        return effect instanceof Effect.Move move && Capability.PLACED_MOVES.isIn(level)
+                ? new Effect.MoveFrom(move, Moving.places(runs, move.names()))
+                : effect;
+    }
+
     private long fromStart(long index) {
         return index < 0 ? size() + index : index;
     }
@@ -390,8 +407,9 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             case Effect.Set(var name, var element) -> set(name, element, stamp);
             case Effect.Move(var hook, var names, var after) ->
                     Moving.move(runs, hook, names, after, stamp);
-            case Effect.Reset() ->
-                    new RangeRemoval(runs, null, null, stamp, isStable ? removal : Kind.RESET)
+            case Effect.MoveFrom(var move, var places) ->
+                    Moving.moveFrom(runs, move.hook(), places, move.after(), stamp);
+            case Effect.Reset() -> new RangeRemoval(runs, null, null, stamp, isStable ? removal : Kind.RESET)
                             .apply();
             case Effect.Clear() -> new RangeRemoval(runs, null, null, stamp, removal).apply();
             case Effect.DeleteRanges(var ranges) -> {

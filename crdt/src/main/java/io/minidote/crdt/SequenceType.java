@@ -9,6 +9,7 @@ import static io.minidote.crdt.sequence.RunCodec.readHook;
 import static io.minidote.crdt.sequence.RunCodec.writeHook;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Sequence.Effect;
@@ -42,6 +43,7 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     private static final int MOVE_RIGHT = 9;
     private static final int DELETE_RANGES = 10;
     private static final int CLEAR = 11;
+    private static final int MOVE_FROM = 12;
 
     private static final int LONGEST_KEPT = 2_048;
 
@@ -169,6 +171,11 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     }
 
     @Override
+    public int effectLevel(Effect effect) {
+        return effect instanceof Effect.MoveFrom ? Capability.PLACED_MOVES.level() : 0;
+    }
+
+    @Override
     public void writeEffect(Effect effect, CausalWriter out) {
         switch (effect) {
             case Effect.Insert(var hook, var elements) -> {
@@ -195,6 +202,11 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
                     range.last().write(out);
                 }
             }
+            case Effect.MoveFrom(var move, var places) -> {
+                out.writeByte(MOVE_FROM);
+                writeNames(out, places);
+                writeEffect(move, out);
+            }
             case Effect.Move(var hook, var names, var after) -> {
                 out.writeByte(kind(hook, MOVE_FIRST, MOVE_LEFT, MOVE_RIGHT));
                 writeHook(out, hook);
@@ -214,7 +226,7 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
 
     @Override
     public Effect readEffect(CausalReader in) {
-        return switch (Codes.readKind(in, CLEAR)) {
+        return switch (Codes.readKind(in, MOVE_FROM)) {
             case INSERT_FIRST -> new Effect.Insert(readFirstHook(in), Elements.read(in));
             case INSERT_LEFT -> new Effect.Insert(readHook(in, Side.LEFT), Elements.read(in));
             case INSERT_RIGHT -> new Effect.Insert(readHook(in, Side.RIGHT), Elements.read(in));
@@ -225,17 +237,36 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
             case MOVE_RIGHT -> readMove(in, readHook(in, Side.RIGHT));
             case DELETE_RANGES -> readRanges(in);
             case CLEAR -> new Effect.Clear();
+ case MOVE_FROM -> readMoveFrom(in);
             default -> new Effect.Reset();
         };
     }
 
-    private static Effect readMove(CausalReader in, Hook hook) {
+    private static Effect readMoveFrom(CausalReader in) {
+        var places = readDistinctNames(in);
+        var start = in.position();
+        var kind = in.readByte();
+        var hook =
+                switch (kind) {
+                    case MOVE_FIRST -> readFirstHook(in);
+                    case MOVE_LEFT -> readHook(in, Side.LEFT);
+                    case MOVE_RIGHT -> readHook(in, Side.RIGHT);
+                    default -> throw in.malformed(start, "a kind of move", Integer.toString(kind));
+                };
+        return new Effect.MoveFrom(readMove(in, hook), places);
+    }
+
+    private static Effect.Move readMove(CausalReader in, Hook hook) {
+        return new Effect.Move(hook, readDistinctNames(in), in.readTime());
+    }
+
+    private static List<Names> readDistinctNames(CausalReader in) {
         var start = in.position();
         var names = readNames(in);
         if (names.stream().mapToLong(Names::count).sum() > LONGEST || areRepeated(names)) {
             throw in.malformed(start, "each element once, " + LONGEST + " at most", "more");
         }
-        return new Effect.Move(hook, names, in.readTime());
+        return names;
     }
 
     private static boolean areRepeated(List<Names> names) {

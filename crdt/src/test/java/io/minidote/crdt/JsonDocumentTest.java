@@ -44,6 +44,13 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
     /// Whether it has values that make a document a tree of many runs.
     private boolean isLarge;
 
+    /// Whether it often has patches of any kind at any place.
+    private boolean hasManyPatches;
+
+    /// The order of appends at format level 8 depends on stability, so [JsonEditsTest] checks it. A
+    /// trial with appends has the earlier rules.
+    private boolean hasAppends;
+
     @Override
     DataType<JsonDocument, JsonOperation, JsonEffect> type() {
         return JsonDocument.TYPE;
@@ -56,12 +63,19 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
     }
 
     @Override
-    public JsonOperation operation(Random random) {
+ public boolean hasLevels() {
+ return !hasAppends;
+ }
+
+ @Override
+ public JsonOperation operation(Random random) {
         if (names.isEmpty()) {
             names = new ArrayList<>(NAMES);
             Collections.shuffle(names, random);
             names = names.subList(0, 1 + random.nextInt(3));
             isLarge = random.nextInt(8) == 0;
+ hasManyPatches = random.nextInt(3) == 0;
+ hasAppends = !hasManyPatches && names.contains("s");
         }
         var place = JsonPlace.ROOT;
         var kind = "o";
@@ -76,6 +90,10 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
             kind = place.steps().size() < 3 || !name.equals("o") ? name : "n";
         }
         var value = JsonText.of(literal(kind, 2, random));
+        if (hasManyPatches && random.nextInt(3) == 0) {
+            var other = JsonText.of(literal(random.nextInt(3) == 0 ? "n" : "o", 1, random));
+            return random.nextInt(4) == 0 ? new JsonOperation.Create(place, other) : new JsonOperation.Merge(place, other);
+        }
         return switch (random.nextInt(kind.equals("o") ? 10 : 24)) {
             case 0, 1, 2 -> new JsonOperation.Assign(place, value);
             case 3, 4, 5 -> new JsonOperation.Create(place, value);
@@ -95,7 +113,7 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
                                     ? Arithmetic.ADD
                                     : any(List.of(Arithmetic.values()), random),
                             any(List.<Number>of(1L, 2L, -5L, 0.1, Long.MAX_VALUE / 2), random));
-            case "s" -> new JsonOperation.Append(place, JsonText.of(literal("s", 0, random)));
+            case "s" -> hasAppends ? new JsonOperation.Append(place, JsonText.of(literal("s", 0, random))) : new JsonOperation.Toggle(place);
             case "b" -> new JsonOperation.Toggle(place);
             default ->
                     random.nextInt(6) == 0
@@ -241,8 +259,7 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
                                 : change),
                 "an assignment moves its member",
                 changing(change ->
-                        change instanceof JsonEffect.Assign(var path, var value, var isWeak, _)
-                                ? new JsonEffect.Assign(path, value, isWeak, 0)
+                        change instanceof JsonEffect.Assign(var path, var value, var kind, _) ? new JsonEffect.Assign(path, value, kind, 0)
                                 : change),
                 "edits have no ranks",
                 changing(change ->

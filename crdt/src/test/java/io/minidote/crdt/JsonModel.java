@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonNumbers;
@@ -29,6 +30,9 @@ final class JsonModel {
     private static final int WEAK = 0;
     private static final int PART = 1;
     private static final int DIRECT = 2;
+
+ /// The object that a patch creates at format level 8.
+ private static final int PATCH = 3;
 
     /// @param key five numbers for each step: side, slot, replica, counter, offset
     private record Element(List<Long> key, Dot dot) {}
@@ -113,16 +117,8 @@ final class JsonModel {
     }
 
     private Node node(List<Object> path, Dot owner, Map<List<Object>, List<List<Object>>> below) {
-        var value =
-                entries(path, Value.class)
-                        .filter(each -> each.strength != PART || each.dot.equals(owner))
-                        .max(
-                                Comparator.comparingInt(Value::strength)
-                                        .thenComparingLong(
-                                                v -> v.strength == WEAK ? -v.time : v.time)
-                                        .thenComparing(Value::dot))
-                        .orElse(null);
-        if (value == null) {
+        var value = shown(path, owner);
+if (value == null) {
             return null;
         }
         var children = new ArrayList<Node>();
@@ -151,6 +147,25 @@ final class JsonModel {
             scalar = edit.change.apply(scalar);
         }
         return new Node(path, value, scalar, children);
+    }
+
+    /// A patch joins a concurrent object, and replaces any other value but a newer assignment.
+    private Value shown(List<Object> path, Dot owner) {
+        var byTime =
+                Comparator.<Value>comparingLong(v -> v.strength == WEAK ? -v.time : v.time)
+                        .thenComparing(Value::dot);
+        var patch = entries(path, Value.class).filter(v -> v.strength == PATCH).max(byTime).orElse(null);
+        var best =
+                entries(path, Value.class)
+                        .filter(v -> v.strength != PATCH)
+                        .filter(v -> v.strength != PART || v.dot.equals(owner))
+                        .filter(v -> v.strength != PART || patch == null || v.text.equals("{}"))
+                        .max(Comparator.comparingInt(Value::strength).thenComparing(byTime))
+                        .orElse(null);
+        if (patch == null || best == null) {
+            return patch == null ? best : patch;
+        }
+        return best.text.equals("{}") || best.strength == DIRECT && byTime.compare(best, patch) > 0 ? best : patch;
     }
 
     private static Node child(Node node, Bytes name) {
@@ -287,7 +302,9 @@ final class JsonModel {
         var object = node != null && node.is("{}") ? node : null;
         if (object == null) {
             var empty = JsonText.of("{}").value();
-            effects.add(assign(event, path, empty, node == null ? WEAK : DIRECT, position));
+            var earlier = node == null ? WEAK : DIRECT;
+            var strength = Capability.TIMED_DOCUMENTS.isIn(event.level()) ? PATCH : earlier;
+            effects.add(assign(event, path, empty, strength, position));
         }
         var free = free(object);
         for (var each = change.children(); each.next(); free++) {
@@ -318,7 +335,9 @@ final class JsonModel {
     }
 
     private Effect edit(History.Event<?> event, List<Object> path, UnaryOperator<String> change) {
-        var rank = 1 + entries(path, Edit.class).mapToLong(Edit::rank).max().orElse(0);
+        var next = 1 + entries(path, Edit.class).mapToLong(Edit::rank).max().orElse(0);
+        var isTimed = event.operation() instanceof JsonOperation.Toggle && Capability.TIMED_DOCUMENTS.isIn(event.level());
+        var rank = isTimed ? Math.max(next, event.time().packed() << 4) : next;
         return (model, _) -> model.add(path, new Edit(event.dot(), rank, change));
     }
 

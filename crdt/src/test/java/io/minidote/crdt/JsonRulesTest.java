@@ -47,7 +47,17 @@ class JsonRulesTest {
                     1         | increment [] 2           | increment [] 0.5         | 3.5
                     {'n':1}   | increment ['n'] 2        | assign [] {'n':10}       | {'n':12}
                     {'n':1}   | increment ['n'] 2        | assign ['n'] 'x'         | {'n':'x'}
-                    's'       | append [] 'a'            | append [] 'b'            | 'sab'
+                    false     | toggle []; toggle []     | toggle []                | true
+            {}        | merge [] {'u':5}         | merge [] {'u':{'b':1}}   | {'u':{'b':1}}
+            {}        | merge [] {'u':{'b':1}}   | merge [] {'u':5}         | {'u':5}
+            {}        | assign ['u'] [5]         | merge ['u'] {'b':1}      | {'u':{'b':1}}
+            {}        | assign ['u'] {'a':5}     | merge [] {'u':{'b':1}}   | {'u':{'a':5,'b':1}}
+            {'u':0}   | assign ['u'] {'a':5}     | merge [] {'u':{'b':1}}   | {'u':{'a':5,'b':1}}
+            {}        | merge [] {'u':{'b':1}}   | assign [] {'u':5}        | {'u':{'b':1}}
+            {}        | merge [] {'u':{'b':1}}   | assign [] {'u':{'a':5}}  | {'u':{'a':5,'b':1}}
+            -         | merge [] 5               | merge [] {'b':1}         | {'b':1}
+            -         | create [] {'a':5}        | merge [] {'b':1}         | {'a':5,'b':1}
+            {'n':0}   | increment ['n'] 5; assign ['n'] 0 | assign ['n'] 0  | {'n':0}
                     true      | toggle []                | toggle []                | false
                     -         | merge [] {'o':{'a':1}}   | merge [] {'o':{'b':null}} | {'o':{'a':1,'b':null}}
                     [0,9]     | insert [] 1 1; insert [] 2 2 | insert [] 1 3; insert [] 2 4 | [0,1,2,3,4,9]

@@ -41,7 +41,8 @@ public final class JsonSites {
             var prepared = state.prepare(operation, id, level);
             if (prepared instanceof Prepared.Effect<JsonEffect>(var effect)) {
                 var dot = new Dot(id, clock.get(id) + 1);
-                unsent.add(new Sent(effect, new Stamp(dot, dot, clock, new HybridTime(++time))));
+                var stamp = new Stamp(dot, dot, clock, new HybridTime(++time));
+                unsent.add(new Sent(state.underRules(effect, stamp, level), stamp));
                 apply(unsent.getLast());
             }
             return prepared;

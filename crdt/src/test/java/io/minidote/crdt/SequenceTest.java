@@ -1,6 +1,10 @@
 package io.minidote.crdt;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.minidote.base.Bytes;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -21,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
@@ -30,10 +35,20 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
     private StrongList list = new StrongList();
     private int made;
 
+    /// Of 20 operations, the number that are moves in addition to the usual ones; drawn with the
+    /// first.
+    private int moreMoves;
+
     @Override
     public void begin() {
         list = new StrongList();
         made = 0;
+        moreMoves = -1;
+    }
+
+    @Override
+    public boolean hasLevels() {
+        return true;
     }
 
     @Override
@@ -61,7 +76,8 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
     @Override
     public Operation operation(Random random) {
         var index = random.nextInt(9) - 4;
-        return switch (random.nextInt(20)) {
+        moreMoves = moreMoves >= 0 ? moreMoves : random.nextInt(3) == 0 ? 15 : 0;
+        return switch (made > 2 && random.nextInt(20) < moreMoves ? 15 : random.nextInt(20)) {
             case 0, 1, 2, 3, 4, 5, 6, 7, 8 ->
                     Operation.Insert.elements(
                             index,
@@ -134,6 +150,18 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
         return new Effect.Insert(hook, Elements.characters(Bytes.of(text)).orElseThrow());
     }
 
+    @Test
+    void aMoveFromAPlaceKeepsItsBytes() {
+        var element = new Names(new Position(A, 1, 2), false, 1);
+        var move = new Effect.Move(new Hook(Optional.empty(), Side.RIGHT, 3), List.of(element), HybridTime.ZERO);
+        var effect = new Effect.MoveFrom(move, List.of(new Names(new Position(A, 5, 0), false, 1)));
+        var out = new CausalWriter();
+        type().writeEffect(effect, out);
+        assertThat(out.toBytes().at(0)).isEqualTo((byte) 12);
+        assertThat(type().readEffect(new CausalReader(out.toBytes()))).isEqualTo(effect);
+        assertThat(type().effectLevel(effect)).isEqualTo(8);
+    }
+
     @Override
     Map<String, Twist<Sequence, Operation, Effect>> broken() {
         var all = new TreeMap<>(brokenMoves());
@@ -174,6 +202,8 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
         return Map.of(
                 "a move wins over newer ones it has not seen",
                 Twist.silencesTheUnseen(effect -> effect instanceof Effect.Move),
+                "a move from a place wins over newer ones it has not seen",
+                Twist.silencesTheUnseen(effect -> effect instanceof Effect.MoveFrom),
                 "what two move is there twice",
                 new Twist<>() {
                     @Override

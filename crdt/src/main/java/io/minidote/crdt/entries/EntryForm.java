@@ -80,4 +80,15 @@ public interface EntryForm<K, V> {
     default @Nullable DotSet dots(V value) {
         return null;
     }
+
+    /// The dots of a value that a reset removes without naming its entry, if it has seen them. Null
+    /// if they are not known.
+    default @Nullable DotSet resettable(V value) {
+        return dots(value);
+    }
+
+    /// Whether a value is only what a removal has left, so that a reset need not name it.
+    default boolean isInert(V value) {
+        return isTrace(value);
+    }
 }

@@ -112,6 +112,9 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// without ordering.
     private @Nullable Decoded<K, V> latest;
 
+    /// Null unless a reset has left many entries. Threads replace it without ordering.
+    @Nullable Survivors survivors;
+
     private EntryMap(
             EntryForm<K, V> form,
             ByteTree tree,
@@ -598,6 +601,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         private @Nullable WaitsEditor<K> waits;
         private @Nullable EntryBound bound;
         private @Nullable Decoded<K, V> latest;
+        private @Nullable Survivors survivors;
         private HiddenTraces<K, V> hidden;
         private int traces;
         private boolean isChanged;
@@ -610,6 +614,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             large = old.large;
             bound = old.bound;
             latest = old.latest;
+            survivors = old.survivors;
             traces = old.traces;
             hidden = old.hidden;
         }
@@ -652,6 +657,9 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                                 wasNamed,
                                 isNothing ? DotSet.EMPTY : form.dots(after),
                                 old.tree.size());
+            }
+            if (survivors != null) {
+                survivors = survivors.withChange(place, old.tree.size());
             }
             var awaited = form.awaitsStability(before);
             var awaits = form.awaitsStability(after);
@@ -704,6 +712,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                                     traces)
                             .with(hidden);
             map.latest = latest;
+            map.survivors = survivors;
             return map;
         }
     }

@@ -2,13 +2,16 @@ package io.minidote.crdt.entries;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
+import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
 import io.minidote.budget.Price;
 import io.minidote.crdt.dots.Stamp;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -144,6 +147,63 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         return left[0] >= Math.max(ResetIndex.FROM, map.tree().size() / 8);
     }
 
+    /// The keys of all entries that a reset may change without naming them, if the [Survivors] of
+    /// the last one tell. Then the reset changes these and the named ones in place.
+    ///
+    /// @param named what the effect says about other entries
+    public @Nullable List<K> reachedBy(Stamp reset, List<?> named) {
+        var known = map.survivors;
+        if (known == null || !known.areSparedBy(reset) || named.size() >= HiddenTraces.FROM) {
+            return null;
+        }
+        return changedKeys(known);
+    }
+
+    /// The keys of all entries that are not [inert][EntryForm#isInert], and perhaps some more, if the
+    /// [Survivors] of the last reset tell.
+    public @Nullable List<K> besideInert() {
+        var known = map.survivors;
+        return known != null && known.areInert() ? changedKeys(known) : null;
+    }
+
+    private List<K> changedKeys(Survivors known) {
+        var keys = new ArrayList<K>();
+        forEachAt(known.changedPlaces(), at -> keys.add(map.key(at)));
+        return keys;
+    }
+
+    /// Ends a reset whose result is this map.
+    ///
+    /// @param isInPlace whether it has changed only the entries of [#reachedBy]
+    public void noteSurvivors(boolean isInPlace) {
+        var known = map.survivors;
+        if (map.living().size() < Survivors.FROM) {
+            if (known != null) {
+                map.survivors = null;
+            }
+            return;
+        }
+        var found = new @Nullable Survivors[] {Survivors.NONE};
+        Consumer<TreeEntry> add =
+                at -> {
+                    var before = found[0];
+                    if (before != null) {
+                        var value = map.decode(at).getValue();
+ var dots = map.form.resettable(value);
+                        found[0] = dots == null ? before.withChange(at.order(), map.tree().size()) : before.with(dots, map.form.isInert(value));
+                    }
+                };
+        if (isInPlace && known != null) {
+            found[0] = known.withoutChanges();
+            forEachAt(known.changedPlaces(), add);
+        } else {
+            for (var at = map.living().at(0); at.hasEntry(); at.next()) {
+                add.accept(at);
+            }
+        }
+        map.survivors = found[0];
+    }
+
     /// Changes each value, in batches as [EntryMap#merge] does.
     public <T> T changeAll(
             BiFunction<K, V, V> rule,
@@ -180,12 +240,15 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
             map.forEachInTree(action);
             return;
         }
+        forEachAt(places, at -> map.decode(at, action));
+    }
+
+    private void forEachAt(long[] places, Consumer<TreeEntry> action) {
         for (var place : places) {
             for (var at = map.tree().seek(place, Bytes.EMPTY);
                     at.hasEntry() && at.order() == place;
                     at.next()) {
-                map.decode(at, action);
-            }
+ action.accept(at); }
         }
     }
 }

@@ -124,6 +124,16 @@ public final class Members implements Weighed {
 
     /// Silences all dots that a reset has seen, of every member.
     public Members reset(Stamp stamp) {
+        var reached = entries.resets().reachedBy(stamp, List.of());
+        var rest =
+                reached == null
+                        ? resetAll(stamp)
+                        : change(reached, dots -> dots.without(stamp::saw));
+        rest.entries.resets().noteSurvivors(reached != null);
+        return rest;
+    }
+
+    private Members resetAll(Stamp stamp) {
         if (entries.resets().keepsMany(stamp, 0)) {
             return entries.resets()
                     .changeAll((_, dots) -> dots.without(stamp::saw), this, Members::with);

@@ -43,7 +43,12 @@ record Application(Dot dot, long time, Seen seen) {
 
     /// The value with its whole text.
     Assigned value(JsonEffect.Assign assign) {
-        var strength = assign.isWeak() ? Strength.WEAK : Strength.DIRECT;
+        var strength =
+                switch (assign.kind()) {
+                    case PLAIN -> Strength.DIRECT;
+                    case WEAK -> Strength.WEAK;
+                    case PATCH -> Strength.PATCH;
+                };
         return new Assigned(dot, strength, time, assign.position(), assign.value().bytes(), 0);
     }
 

@@ -5,6 +5,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.json.TextValue;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The value that one assignment or insert has at one path.
@@ -35,6 +36,9 @@ record Assigned(
     enum Strength {
         /// Assigned only because the path had no value.
         WEAK,
+        /// The empty object that a merge patch has put in place of another kind of value, or of
+        /// none. See [#winner].
+        PATCH,
         /// Inside a larger value, or inserted.
         PART,
         /// Assigned at this very path.
@@ -81,7 +85,11 @@ record Assigned(
         return strength == Strength.PART;
     }
 
-    boolean isObject() {
+    boolean isPatch() {
+ return strength == Strength.PATCH;
+ }
+
+ boolean isObject() {
         return text.at(0) == '{';
     }
 
@@ -93,8 +101,41 @@ record Assigned(
         return isObject() || isArray();
     }
 
-    /// The newest direct value wins, else the part, else the oldest weak value.
-    boolean beats(Assigned other) {
+    /// The value that a path shows: the newest direct one, else the part, else the oldest weak one.
+    ///
+    /// A patch adds its members to any object that wins so. It replaces any other kind of value,
+    /// unless that is direct and newer.
+    ///
+    /// @param owner the dot whose part counts
+    static @Nullable Assigned winner(List<Assigned> values, Dot owner) {
+        var patch = newestPatch(values);
+        Assigned best = null;
+        for (var value : values) {
+            var counts =
+                    value.isPart()
+                            ? value.dot.equals(owner) && (patch == null || value.isObject())
+                            : !value.isPatch();
+            if (counts && (best == null || value.beats(best))) {
+                best = value;
+            }
+        }
+        if (patch == null || best == null) {
+            return patch == null ? best : patch;
+        }
+        return best.isObject() || best.beats(patch.asDirect()) ? best : patch;
+    }
+
+    private static @Nullable Assigned newestPatch(List<Assigned> values) {
+        Assigned newest = null;
+        for (var value : values) {
+            if (value.isPatch() && (newest == null || value.beats(newest))) {
+                newest = value;
+            }
+        }
+        return newest;
+    }
+
+    private boolean beats(Assigned other) {
         if (strength != other.strength) {
             return strength.compareTo(other.strength) > 0;
         }
@@ -106,7 +147,10 @@ record Assigned(
 
     /// Of two versions of one value, whether this one is further stabilized.
     boolean supersedes(Assigned other) {
-        return folded != other.folded ? folded > other.folded : time < other.time;
+        if (folded != other.folded) {
+            return folded > other.folded;
+        }
+        return time != other.time ? time < other.time : strength.compareTo(other.strength) > 0;
     }
 
     Assigned withParts(@Nullable Children children) {
@@ -122,6 +166,10 @@ record Assigned(
 
     Assigned withSuffix(Suffix suffix, long folded) {
         return new Assigned(dot, strength, time, position, text, folded, parts, suffix);
+    }
+
+    Assigned asDirect() {
+        return new Assigned(dot, Strength.DIRECT, time, position, text, folded, parts, suffix);
     }
 
     Assigned withoutTime() {

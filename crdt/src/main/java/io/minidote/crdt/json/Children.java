@@ -3,6 +3,7 @@ package io.minidote.crdt.json;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
 import io.minidote.json.JsonValue;
 import io.minidote.json.TextCursor;
 import io.minidote.json.TextValue;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The children that a container shows, ordered by key and name. A change of one takes logarithmic
@@ -87,6 +90,23 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
         return leaf instanceof TextRun run
                 ? run.areMembers()
                 : ((JsonNode) leaf).step instanceof PathStep.Member;
+    }
+
+    /// Whether a value is a container of the kind that has such children.
+    boolean suit(@Nullable Assigned value) {
+        return pieces != null
+                && value != null
+                && (areMembers(pieces.firstLeaf()) ? value.isObject() : value.isArray());
+    }
+
+    /// Of the children that are [free][Summary].
+    int countFree() {
+        return pieces == null ? 0 : pieces.count() - pieces.summary().bound();
+    }
+
+    /// See [Summary#firsts].
+    DotSet firsts() {
+        return pieces == null ? DotSet.EMPTY : pieces.summary().firsts();
     }
 
     boolean isEmpty() {
@@ -343,6 +363,69 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
                         LeafTree.replace(pieces, leaf, leaf + 1, LeafTree.of(packer.pieces())),
                         names)
                 : end(packer, leaf, leaf + 1, names);
+    }
+
+    /// Replaces the leaves that pass a test. A branch that fails it is not entered.
+    ///
+    /// @param rule adds the rest of a leaf to a packer, and tells whether that differs from the leaf
+    Children rewrite(Predicate<Siblings> passes, Dot owner, BiPredicate<Siblings, Packer> rule) {
+        if (pieces == null) {
+            return this;
+        }
+        var meant = LeafTree.indexes(pieces, passes);
+        if (meant.size() > pieces.leaves() / 4) {
+            var packer = new Packer();
+            var isChanged = false;
+            var next = 0;
+            for (var at = 0; at < pieces.leaves(); at++) {
+                var leaf = LeafTree.leaf(pieces, at);
+                if (next < meant.size() && meant.get(next) == at) {
+                    isChanged |= rule.test(leaf, packer);
+                    next++;
+                } else {
+                    packer.add(leaf);
+                }
+            }
+            return isChanged ? of(packer.pieces()) : this;
+        }
+        // From the end, because the rest of some leaves may join their neighbours.
+        var changed = this;
+        for (var last = meant.size() - 1; last >= 0; ) {
+            var first = last;
+            while (first > 0 && meant.get(first - 1) == meant.get(first) - 1) {
+                first--;
+            }
+            changed = changed.rewrite(meant.get(first), meant.get(last) + 1, owner, rule);
+            last = first - 1;
+        }
+        return changed;
+    }
+
+    private Children rewrite(int from, int to, Dot owner, BiPredicate<Siblings, Packer> rule) {
+        var old = new ArrayList<Siblings>();
+        var rest = new Packer();
+        var isChanged = false;
+        for (var at = from; at < to; at++) {
+            old.add(LeafTree.leaf(Objects.requireNonNull(pieces), at));
+            isChanged |= rule.test(old.getLast(), rest);
+        }
+        if (!isChanged) {
+            return this;
+        }
+        var packer = begin(from);
+        rest.pieces().forEach(packer::add);
+        var names = index == null ? null : named(index, old, owner, false);
+        return end(packer, from, to, names == null ? null : named(names, rest.pieces(), owner, true));
+    }
+
+    private static NameIndex named(NameIndex index, List<Siblings> leaves, Dot owner, boolean areMembers) {
+        var names = index;
+        for (var leaf : leaves) {
+            for (var member : nodes(leaf, owner)) {
+                names = names.with(member.firstName(), member.firstKey().offset, areMembers);
+            }
+        }
+        return names;
     }
 
     /// Begins to replace the leaves from an index on. The leaf before them may join the new ones.

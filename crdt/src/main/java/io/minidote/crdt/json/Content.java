@@ -137,6 +137,15 @@ public final class Content implements Weighed {
         return changes.isEmpty() ? Optional.empty() : Optional.of(new JsonEffect(changes));
     }
 
+    /// Gives an effect that was made on this content its [TimedRanks].
+    public JsonEffect timed(JsonEffect effect, Stamp stamp) {
+        return TimedRanks.of(effect, tree, stamp);
+    }
+
+    public boolean hasPatches() {
+        return tree.hasPatches();
+    }
+
     public Content apply(JsonEffect effect, Stamp stamp) {
         return apply(effect, new Application(stamp.dot(), stamp.time().packed(), Seen.by(stamp)));
     }
@@ -163,7 +172,7 @@ public final class Content implements Weighed {
     private Content apply(JsonEffect effect, Application application) {
         var first = effect.changes().getFirst();
         if (effect.changes().size() == 1 && first.path().isEmpty() && isSeen(application.seen())) {
-            if (first instanceof JsonEffect.Assign assign) {
+            if (first instanceof JsonEffect.Assign assign && !assign.isPatch()) {
                 return of(application.value(assign), Notes.NONE);
             }
             if (first instanceof JsonEffect.Remove) {
@@ -258,6 +267,9 @@ public final class Content implements Weighed {
             return form == NOTHING ? EMPTY : of(NodeCodec.read(in));
         }
         var whole = NodeCodec.readValue(PathStep.Root.STEP, 0, false, in);
+        if (whole.isPatch()) {
+            throw in.malformed(in.position(), "a packable root", "an object of a patch");
+        }
         return of(whole, Notes.read(new TextValue(whole.text()), in));
     }
 

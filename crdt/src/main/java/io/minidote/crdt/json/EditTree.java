@@ -64,6 +64,29 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
     /// @param overflows whether a calculation was left out
     record Result(Object input, Object output, boolean overflows) {}
 
+    /// No result of some calculations exceeds the start with `sum` added, times `factor`.
+    private record Limit(double sum, double factor) {
+
+        static final Limit NONE = new Limit(0, 1);
+
+        static Limit of(JsonEdit edit) {
+            if (!(edit instanceof JsonEdit.Calculate(var arithmetic, var operand, _))) {
+                return NONE;
+            }
+            var size = Math.abs(operand.doubleValue());
+            return switch (arithmetic) {
+                case ADD -> new Limit(size, 1);
+                case MULTIPLY -> new Limit(0, Math.max(1, size));
+                case RAISE ->
+                        operand.doubleValue() == 1 ? NONE : new Limit(1, Double.POSITIVE_INFINITY);
+            };
+        }
+
+        Limit plus(Limit other) {
+            return new Limit(sum + other.sum, factor * other.factor);
+        }
+    }
+
     /// The weight of a [Tally] and a [Result].
     private static final long SUMS = Weighed.object(36) + 3 * Weighed.object(8);
 
@@ -71,6 +94,9 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
 
     /// Threads that race store results that are all correct.
     private @Nullable Result latest;
+
+ /// Null until it is needed.
+ private @Nullable Limit limit;
 
     private EditTree(Tally tally) {
         this.tally = tally;
@@ -95,8 +121,27 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         return result(value).output;
     }
 
+    /// Each new value would repeat all calculations, so small ones are told by their size.
     boolean overflows(Number value) {
-        return result(value).overflows;
+        var isSmall =
+                tally.reach < 0 && (Math.abs(value.doubleValue()) + limit().sum) * limit().factor < 0x1p62;
+        return !isSmall && result(value).overflows;
+    }
+
+    private Limit limit() {
+        var known = limit;
+        if (known == null) {
+            known = Limit.NONE;
+            if (this instanceof Block block) {
+                for (var each : block.list()) {
+                    known = known.plus(Limit.of(each.edit));
+                }
+            } else {
+                known = left().limit().plus(right().limit());
+            }
+            limit = known;
+        }
+        return known;
     }
 
     Result result(Object value) {
@@ -190,7 +235,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         final long firstRank;
         final Dot firstDot;
         private final long lastRank;
-        private final long lastCounter;
+        final Dot lastDot;
 
         /// @param before null, or the block whose edits precede these
         private Block(@Nullable Block before, List<Ranked> edits) {
@@ -198,7 +243,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
             var out = new CausalWriter(numbers);
             var tally = before == null ? Tally.NONE : before.tally;
             var rank = before == null ? 0 : before.lastRank;
-            var counter = before == null ? 0 : before.lastCounter;
+            var counter = before == null ? 0 : before.lastDot.counter();
             for (var each : edits) {
                 out.writeVarint(each.rank - rank);
                 out.writeReplica(each.dot.replica());
@@ -215,7 +260,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
             firstRank = before == null ? edits.getFirst().rank : before.firstRank;
             firstDot = before == null ? edits.getFirst().dot : before.firstDot;
             lastRank = rank;
-            lastCounter = counter;
+            lastDot = edits.getLast().dot;
         }
 
         /// @param edits in their order

@@ -2,6 +2,8 @@ package io.minidote.crdt.json;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,25 @@ final class HiddenChildren {
         var packer = new Packer();
         leaves.forEachRemaining(leaf -> packer.add(packable(leaf)));
         return of(packer);
+    }
+
+    /// Hides [parked][JsonNode#parked] children beside others.
+    static @Nullable Siblings of(Children parked, @Nullable Siblings others) {
+        var leaves = new ArrayList<Siblings>();
+        for (var leaf : parked.leaves()) {
+            if (leaf instanceof TextRun run && !run.areMembers()) {
+                leaves.add(run);
+            } else {
+                Children.nodes(leaf, Content.TOP).forEach(child -> leaves.add(child.under(null)));
+            }
+        }
+        leaves.sort(Comparator.comparing(HiddenChildren::firstStep));
+        var all = of(leaves.iterator());
+        for (var each = nodes(others); each.hasNext(); ) {
+            var child = each.next();
+            all = with(all, child.step, child);
+        }
+        return all;
     }
 
     static @Nullable Siblings of(Packer packer) {

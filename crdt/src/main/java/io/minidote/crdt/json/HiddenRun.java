@@ -11,15 +11,8 @@ import java.util.List;
 record HiddenRun(TextRun run, DotSet awaited) implements Siblings {
 
     static HiddenRun of(TextRun run) {
-        var firsts = new DotSet[] {DotSet.EMPTY};
-        var _ =
-                run.notes()
-                        .allDots(dot -> {
-                            firsts[0] = Seen.firsts(firsts[0], dot);
-                            return true;
-                        });
-        return new HiddenRun(run, firsts[0]);
-    }
+        return new HiddenRun(run, run.summary().firsts());
+}
 
     List<JsonNode> nodes() {
         return run.slice().nodes(Content.TOP).stream().map(node -> node.under(null)).toList();
@@ -30,7 +23,12 @@ record HiddenRun(TextRun run, DotSet awaited) implements Siblings {
     }
 
     @Override
-    public int count() {
+public Summary summary() {
+return new Summary(awaited, 0);
+}
+
+@Override
+public int count() {
         return run.count();
     }
 

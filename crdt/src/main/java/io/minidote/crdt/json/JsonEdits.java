@@ -43,12 +43,20 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
         return tree == null;
     }
 
-    Tally tally() {
+    boolean areMany() {
+ return tree != null && tree.height() > 0;
+ }
+
+ Tally tally() {
         return tree == null ? Tally.NONE : tree.tally;
     }
 
     long lastRank() {
         return tree == null ? 0 : tree.lastRank();
+    }
+
+    @Nullable Dot lastDot() {
+        return tree == null ? null : LeafTree.leaf(tree, tree.leaves() - 1).firstLeaf().lastDot;
     }
 
     List<Ranked> list() {

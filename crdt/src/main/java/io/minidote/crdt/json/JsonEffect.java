@@ -25,6 +25,7 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
     private static final int REMOVE_RANGE = 4;
     private static final int INSERT = 5;
     private static final int EDITED = 6;
+ private static final int ASSIGN_PATCH = 7;
 
     public JsonEffect(List<Change> changes) {
         this(changes, null);
@@ -37,8 +38,33 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
     /// Drops the seen entries at and below the path, but not the existence of an element.
     ///
     /// @param position of a member in its object; else 0
-    public record Assign(List<PathStep> path, JsonText value, boolean isWeak, long position)
-            implements Change {}
+    public record Assign(List<PathStep> path, JsonText value, Kind kind, long position) implements Change {
+
+        /// The way in which it competes with concurrent values.
+        public enum Kind {
+            PLAIN,
+            /// Only because the path had no value.
+            WEAK,
+            /// The empty object to which a merge patch adds members. Needs format level 8.
+            PATCH
+        }
+
+        public Assign(List<PathStep> path, JsonText value, boolean isWeak, long position) {
+            this(path, value, isWeak ? Kind.WEAK : Kind.PLAIN, position);
+        }
+
+        static Assign patch(List<PathStep> path, long position) {
+            return new Assign(path, new JsonText(Assigned.OBJECT, 1), Kind.PATCH, position);
+        }
+
+        public boolean isWeak() {
+            return kind == Kind.WEAK;
+        }
+
+        public boolean isPatch() {
+            return kind == Kind.PATCH;
+        }
+    }
 
     /// Drops the seen entries at and below the path.
     public record Remove(List<PathStep> path) implements Change {}
@@ -59,6 +85,10 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
     /// Whether it can add nothing to a state.
     public boolean removes() {
         return shortening == null && !FewElements.anyMatch(changes, change -> !removes(change));
+    }
+
+    public boolean hasPatches() {
+        return FewElements.anyMatch(changes, change -> change instanceof Assign it && it.isPatch());
     }
 
     static boolean removes(Change change) {
@@ -83,9 +113,13 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
 
     private static void write(Change change, CausalWriter out) {
         switch (change) {
-            case Assign(var path, var value, var isWeak, var position) -> {
-                out.writeByte(isWeak ? ASSIGN_WEAKLY : ASSIGN);
-                out.writeBytes(value.bytes());
+            case Assign(var path, var value, var kind, var position) -> {
+                if (kind == Assign.Kind.PATCH) {
+                    out.writeByte(ASSIGN_PATCH);
+                } else {
+                    out.writeByte(kind == Assign.Kind.WEAK ? ASSIGN_WEAKLY : ASSIGN);
+                    out.writeBytes(value.bytes());
+                }
                 if (isMember(path)) {
                     out.writeVarint(position);
                 }
@@ -126,20 +160,28 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
     }
 
     private static Change read(List<PathStep> path, CausalReader in) {
-        var kind = (int) in.readVarint(EDITED, "a kind of change");
+        var kind = (int) in.readVarint(ASSIGN_PATCH, "a kind of change");
         return switch (kind) {
             case ASSIGN, ASSIGN_WEAKLY ->
                     new Assign(
                             path,
                             readValue(path.size(), in),
                             kind == ASSIGN_WEAKLY,
-                            isMember(path) ? in.readVarint(OrderKey.MOST, "a position") : 0);
+                            readPosition(path, in));
+            case ASSIGN_PATCH -> {
+                in.require(path.size() < JsonText.DEEPEST, "room for an object");
+                yield Assign.patch(path, readPosition(path, in));
+            }
             case REMOVE -> new Remove(path);
             case CLEAR -> new Clear(path);
             case REMOVE_RANGE -> readRange(path, in);
             case INSERT -> readInsert(path, in);
             default -> new Edited(path, in.readCounter(), JsonEdit.read(in));
         };
+    }
+
+    private static long readPosition(List<PathStep> path, CausalReader in) {
+        return isMember(path) ? in.readVarint(OrderKey.MOST, "a position") : 0;
     }
 
     private static Change readRange(List<PathStep> path, CausalReader in) {

@@ -2,6 +2,7 @@ package io.minidote.crdt.json;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All entries at and below one path: values, edits, and the existence of an element.
@@ -45,7 +47,14 @@ final class JsonNode implements Siblings {
     /// See [HiddenChildren].
     final @Nullable Siblings hidden;
 
+    /// More hidden children: [free][Summary] ones, as a container has shown them. So a container
+    /// that is replaced again and again hides and shows any number of them in one step.
+    final Children parked;
+
     private final DotSet awaited;
+
+    /// Threads that race find the same.
+    private @Nullable Summary summary;
 
     JsonNode(
             PathStep step,
@@ -54,7 +63,8 @@ final class JsonNode implements Siblings {
             @Nullable Assigned shown,
             JsonEdits edits,
             Children children,
-            @Nullable Siblings hidden) {
+            @Nullable Siblings hidden,
+            Children parked) {
         this.step = step;
         this.exists = exists;
         this.values = values;
@@ -63,11 +73,12 @@ final class JsonNode implements Siblings {
         this.edits = mayFold || edits.known() == 0 ? edits : new JsonEdits(edits.tree(), 0);
         this.children = children;
         this.hidden = hidden;
+ this.parked = parked;
         awaited = Stabilization.awaited(this);
     }
 
     static JsonNode empty(PathStep step) {
-        return new JsonNode(step, false, List.of(), null, JsonEdits.NONE, Children.NONE, null);
+        return new JsonNode(step, false, List.of(), null, JsonEdits.NONE, Children.NONE, null, Children.NONE);
     }
 
     /// The node that shows a text.
@@ -84,12 +95,16 @@ final class JsonNode implements Siblings {
         var own = first == '{' ? Assigned.OBJECT : first == '[' ? Assigned.ARRAY : text.text();
         var shown = value.withText(own, value.folded());
         var exists = step instanceof PathStep.Element;
-        return new JsonNode(step, exists, List.of(shown), shown, JsonEdits.NONE, children, null);
+        return new JsonNode(step, exists, List.of(shown), shown, JsonEdits.NONE, children, null, Children.NONE);
     }
 
     boolean isEmpty() {
-        return !exists && values.isEmpty() && edits.isEmpty() && hidden == null;
-    }
+        return !exists && values.isEmpty() && edits.isEmpty() && !hasHidden();
+ }
+
+ boolean hasHidden() {
+ return hidden != null || !parked.isEmpty();
+ }
 
     /// The value of a node that is known to show one.
     Assigned value() {
@@ -124,7 +139,37 @@ final class JsonNode implements Siblings {
     /// The child at a step, shown or hidden; null if there is none.
     @Nullable JsonNode child(PathStep child) {
         var spot = find(child);
-        return spot == null ? HiddenChildren.find(hidden, child) : spot.node();
+        if (spot != null) {
+            return spot.node();
+        }
+        var aside = parked.find(child, Content.TOP);
+        return aside == null ? HiddenChildren.find(hidden, child) : aside.node().under(null);
+    }
+
+    /// An equal node whose hidden children are all in [#hidden].
+    JsonNode unparked() {
+        if (parked.isEmpty()) {
+            return this; // nearly always
+        }
+        var all = HiddenChildren.of(parked, hidden);
+        return new JsonNode(step, exists, values, shown, edits, children, all, Children.NONE);
+    }
+
+    /// Whether a value at or below it is an object of a patch that is not stable yet.
+    boolean hasPatches() {
+        return FewElements.anyMatch(values, Assigned::isPatch)
+                || Stream.of(children.pieces(), hidden, parked.pieces())
+                        .flatMap(some -> LeafTree.list(some, piece -> !piece.isPackable()).stream())
+                        .anyMatch(leaf -> leaf instanceof JsonNode child && child.hasPatches());
+    }
+
+    /// See [Summary].
+    boolean isBound() {
+        return shown != null
+                && (step instanceof PathStep.Element element
+                        ? element.key().isLiteral()
+                        : shown.strength() != Assigned.Strength.DIRECT
+                                && FewElements.anyMatch(values, Assigned::isPart));
     }
 
     List<JsonNode> contestedChildren() {
@@ -140,24 +185,19 @@ final class JsonNode implements Siblings {
     }
 
     JsonNode at(PathStep step) {
-        return new JsonNode(step, exists, values, shown, edits, children, hidden);
+        return new JsonNode(step, exists, values, shown, edits, children, hidden, parked);
     }
 
     JsonNode with(JsonEdits edits) {
-        return new JsonNode(step, exists, values, shown, edits, children, hidden);
+        return new JsonNode(step, exists, values, shown, edits, children, hidden, parked);
     }
 
     /// The node with other entries at its path. If another value wins, other children may be shown.
     JsonNode with(boolean exists, List<Assigned> values, JsonEdits edits, @Nullable Dot owner) {
-        Assigned winner = null;
-        if (owner != null && (exists || !(step instanceof PathStep.Element))) {
-            for (var value : values) {
-                if ((!value.isPart() || value.dot().equals(owner))
-                        && (winner == null || value.beats(winner))) {
-                    winner = value;
-                }
-            }
-        }
+        var winner =
+                owner != null && (exists || !(step instanceof PathStep.Element))
+                        ? Assigned.winner(values, owner)
+                        : null;
         if (winner == shown
                 && exists == this.exists
                 && values == this.values
@@ -169,8 +209,7 @@ final class JsonNode implements Siblings {
                         ? winner == shown
                         : winner.dot().equals(shown.dot()) && winner.parts() == null;
         return keepsChildren
-                ? new JsonNode(step, exists, values, winner, edits, children, hidden)
-                : Regrouping.apply(this, exists, values, winner, edits);
+                ? new JsonNode(step, exists, values, winner, edits, children, hidden, parked) : Regrouping.apply(this, exists, values, winner, edits);
     }
 
     static boolean hasOnlyParts(Children children) {
@@ -191,7 +230,7 @@ final class JsonNode implements Siblings {
 
     /// Whether all entries below it are parts of its values.
     boolean hasOnlyPartsBelow() {
-        return hidden == null && hasOnlyParts(children);
+        return !hasHidden() && hasOnlyParts(children);
     }
 
     /// Whether it shows a part that was not inserted.
@@ -230,6 +269,9 @@ final class JsonNode implements Siblings {
 
     /// Changes a child, shown or hidden. A missing one is empty.
     JsonNode updateChild(PathStep child, Update update) {
+        if (parked.find(child, Content.TOP) != null) {
+            return unparked().updateChild(child, update);
+        }
         var spot = find(child);
         var wasHidden = spot == null ? HiddenChildren.find(hidden, child) : null;
         var before = spot != null ? spot.node() : wasHidden != null ? wasHidden : empty(child);
@@ -262,7 +304,7 @@ final class JsonNode implements Siblings {
     }
 
     JsonNode with(Children children, @Nullable Siblings hidden) {
-        return new JsonNode(step, exists, values, shown, edits, children, hidden);
+        return new JsonNode(step, exists, values, shown, edits, children, hidden, parked);
     }
 
     /// Replaces all children. Each must have been made under its [#ownerOf].
@@ -308,6 +350,9 @@ final class JsonNode implements Siblings {
 
     /// The same for all steps.
     JsonNode attached() {
+        if (!parked.isEmpty()) {
+            return unparked().attached();
+        }
         if (values.stream().allMatch(value -> value.parts() == null)) {
             return this;
         }
@@ -322,13 +367,13 @@ final class JsonNode implements Siblings {
                 shown,
                 edits,
                 Children.of(packer.pieces()),
-                HiddenChildren.of(all.hidden()));
+                HiddenChildren.of(all.hidden()), parked);
     }
 
     JsonNode withValue(int index, Assigned hiddenValue) {
         var changed = new ArrayList<>(values);
         changed.set(index, hiddenValue);
-        return new JsonNode(step, exists, List.copyOf(changed), shown, edits, children, hidden);
+        return new JsonNode(step, exists, List.copyOf(changed), shown, edits, children, hidden, parked);
     }
 
     // --- as text
@@ -416,30 +461,48 @@ final class JsonNode implements Siblings {
     }
 
     @Override
+    public Summary summary() {
+        var known = summary;
+        if (known == null) {
+            var firsts = Seen.firsts(children.firsts(), parked.firsts());
+            firsts = Seen.firsts(firsts, edits.tally().firsts());
+            for (var value : values) {
+                firsts = Seen.firsts(firsts, value.dot());
+            }
+            if (exists && step instanceof PathStep.Element element) {
+                firsts = Seen.firsts(firsts, element.dot());
+            }
+            if (hidden != null) {
+                firsts = Seen.firsts(firsts, hidden.summary().firsts());
+            }
+            known = new Summary(firsts, isBound() ? 1 : 0);
+            summary = known;
+        }
+        return known;
+    }
+
+    @Override
     public boolean isPackable() {
         return shown != null
                 && values.size() == 1
                 && (shown.time() == Assigned.NO_TIME || step instanceof PathStep.Root)
-                && edits.isEmpty()
-                && hidden == null
-                && (children.pieces() == null || children.pieces().isPackable());
+                && !shown.isPatch() && edits.isEmpty() && !hasHidden() && (children.pieces() == null || children.pieces().isPackable());
     }
 
     @Override
     public boolean isContested() {
         return values.size() > 1
                 || !edits.isEmpty()
-                || hidden != null
-                || children.pieces() != null && children.pieces().isContested();
+                || hasHidden() || children.pieces() != null && children.pieces().isContested();
     }
 
     @Override
     public long weight() {
-        return Weighed.object(29)
+        return Weighed.object(37)
                 + step.weight()
                 + Weighed.list(values)
                 + edits.weight()
-                + children.weight()
+                + children.weight() + parked.weight()
                 + (hidden == null ? 0 : hidden.weight());
     }
 }

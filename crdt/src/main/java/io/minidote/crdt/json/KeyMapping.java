@@ -56,8 +56,7 @@ public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weigh
         var at = map(change.path());
         var isHere = at.equals(path);
         return switch (change) {
-            case JsonEffect.Assign(_, var value, var isWeak, var position) ->
-                    new JsonEffect.Assign(at, value, isWeak, position);
+            case JsonEffect.Assign(_, var value, var kind, var position) -> new JsonEffect.Assign(at, value, kind, position);
             case JsonEffect.Remove _ -> new JsonEffect.Remove(at);
             case JsonEffect.Clear _ -> new JsonEffect.Clear(at);
             case JsonEffect.RemoveRange(_, var first, var last, var array) ->
@@ -76,7 +75,7 @@ public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weigh
                 path,
                 0,
                 Content.TOP,
-                (array, _) -> array.isEmpty() ? array : mapElements(array, room));
+                (array, _) -> array.isEmpty() ? array : mapElements(array.unparked(), room));
     }
 
     private JsonNode mapElements(JsonNode array, LongConsumer room) {

@@ -1,7 +1,10 @@
 package io.minidote.crdt.json;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -138,5 +141,67 @@ interface LeafTree<R extends LeafTree<R>> {
             collect(tree.left(), passes, leaves);
             collect(tree.right(), passes, leaves);
         }
+    }
+
+    /// The indexes of the leaves that pass a test, in ascending order. A branch that fails it is not
+    /// entered.
+    static <R extends LeafTree<R>> List<Integer> indexes(R tree, Predicate<R> passes) {
+        var indexes = new ArrayList<Integer>();
+        addIndexes(tree, 0, passes, indexes);
+        return indexes;
+    }
+
+    private static <R extends LeafTree<R>> void addIndexes(
+            R tree, int first, Predicate<R> passes, List<Integer> indexes) {
+        if (!passes.test(tree)) {
+            return;
+        }
+        if (tree.height() == 0) {
+            indexes.add(first);
+        } else {
+            addIndexes(tree.left(), first, passes, indexes);
+            addIndexes(tree.right(), first + tree.left().leaves(), passes, indexes);
+        }
+    }
+
+    /// The leaves that pass a test, and that an earlier version of the tree lacks. No branch is
+    /// entered that both share.
+    static <R extends LeafTree<R>> List<R> changed(
+            @Nullable R tree, @Nullable R earlier, Predicate<R> passes) {
+        if (tree == null || earlier == null || !passes.test(tree)) {
+            return list(tree, passes);
+        }
+        List<R> mine = List.of(tree);
+        List<R> others = List.of(earlier);
+        for (var height = Math.max(tree.height(), earlier.height()); height >= 0; height--) {
+            var inMine = identities(mine);
+            mine = descend(mine, height, identities(others), passes);
+            others = descend(others, height, inMine, passes);
+        }
+        return mine;
+    }
+
+    private static <R> Set<R> identities(List<R> trees) {
+        Set<R> set = Collections.newSetFromMap(new IdentityHashMap<>(trees.size())); // never iterated
+        set.addAll(trees);
+        return set;
+    }
+
+    /// Leaves out the shared trees, and divides the branches of one height.
+    private static <R extends LeafTree<R>> List<R> descend(
+            List<R> trees, int height, Set<R> shared, Predicate<R> passes) {
+        var rest = new ArrayList<R>();
+        for (var tree : trees) {
+            if (shared.contains(tree) || !passes.test(tree)) {
+                continue;
+            }
+            if (height > 0 && tree.height() == height) {
+                rest.add(tree.left());
+                rest.add(tree.right());
+            } else {
+                rest.add(tree);
+            }
+        }
+        return rest;
     }
 }

@@ -11,6 +11,8 @@ import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonValue;
+import io.minidote.json.TextValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// replaced them. Their entries are still there, hidden, until they are stable.
 ///
 /// A hidden value is no loss if an equal one shows in its place. The search visits only contested
-/// nodes.
+/// nodes that differ from the earlier state.
 public final class Losses {
 
     /// A node on the way from the root.
@@ -37,6 +39,14 @@ public final class Losses {
     ///
     /// @param node null if it showed nothing
     private record Earlier(JsonPlace place, @Nullable JsonNode node) {}
+
+    /// Many entries at a path that are hidden together.
+    ///
+    /// @param kind that of the value which has shown them
+    public record Group(List<PathStep> path, JsonValue.Kind kind) {}
+
+    /// Fewer children are no [Group].
+    private static final int MANY = 8;
 
     /// After this many losses, further elements of runs are only counted.
     private static final int MOST_OF_RUNS = 2_000;
@@ -56,6 +66,14 @@ public final class Losses {
 
     /// Accepts the dots that count although the earlier state did not show them.
     private Predicate<Dot> isNew = _ -> false;
+
+    /// Whether there may be such dots.
+    private boolean hasNew;
+
+    /// Whether it ignores the earlier state.
+    private boolean isComplete;
+
+    private Predicate<Group> isUnlisted = _ -> true;
 
     /// The effect that has hidden the entries, if it is known.
     private @Nullable Stamp cause;
@@ -80,11 +98,22 @@ public final class Losses {
         }
         var losses = new Losses(() -> content, content, _ -> true);
         losses.isNew = _ -> true;
+ losses.hasNew = true;
+ losses.isComplete = true;
         losses.longestText = Integer.MAX_VALUE;
         return losses.everywhere().stream()
                 .filter(each ->
                         !each.time().equals(HybridTime.ZERO) && !each.by().equals(Beaten.UNKNOWN))
                 .toList();
+    }
+
+    /// Lets it skip the groups that an earlier search has found. A container that is deleted and
+    /// created again and again hides the same entries each time.
+    ///
+    /// @param isFirst notes a group, and tells whether it is new
+    public Losses skipping(Predicate<Group> isFirst) {
+        isUnlisted = isFirst;
+        return this;
     }
 
     /// The number of losses that all searches have omitted.
@@ -102,6 +131,7 @@ public final class Losses {
     public List<Beaten> at(JsonEffect effect, Stamp stamp) {
         var isOwn = isMeant.test(stamp.dot());
         isNew = stamp.dot()::equals;
+ hasNew = isOwn;
         cause = stamp;
         found.clear();
         List<PathStep> listed = null;
@@ -157,7 +187,7 @@ public final class Losses {
                     addEdits(visit);
                 }
             }
-            case JsonEffect.RemoveRange _ -> searchHidden(visit, visit.listed);
+            case JsonEffect.RemoveRange _ -> searchHidden(visit, compared(visit), visit.listed);
             case JsonEffect.Assign _, JsonEffect.Remove _, JsonEffect.Clear _ -> search(visit);
         }
     }
@@ -166,8 +196,34 @@ public final class Losses {
         children.forEach(child -> search(new Visit(visit, child, listed)));
     }
 
-    private void searchHidden(Visit visit, DotSet listed) {
-        for (var leaf : LeafTree.list(visit.node.hidden)) {
+    /// The node of the earlier state whose unchanged children need no search.
+    private @Nullable JsonNode compared(Visit visit) {
+        return isComplete ? null : earlier(visit).node;
+    }
+
+    private boolean isFirstLoss(Visit visit, @Nullable JsonNode old) {
+        if (hasNew || old == null) {
+            return true;
+        }
+        var path = new ArrayList<PathStep>();
+        for (var each = visit; each.above != null; each = each.above) {
+            path.addFirst(each.node.step);
+        }
+        return isUnlisted.test(new Group(path, new TextValue(old.value().text()).kind()));
+    }
+
+    private void searchHidden(Visit visit, @Nullable JsonNode old, DotSet listed) {
+        if (old == null && !hasNew) {
+            return;
+        }
+        var parked = visit.node.parked;
+        var node =
+                (old == null || old.parked.pieces() != parked.pieces())
+                                && parked.firsts().anyMatch(isMeant)
+                                && (parked.count() < MANY || isFirstLoss(visit, old))
+                        ? visit.node.unparked()
+                        : visit.node;
+        for (var leaf : LeafTree.changed(node.hidden, old == null ? null : old.hidden, _ -> true)) {
             if (!(leaf instanceof HiddenRun run)) {
                 search(new Visit(visit, (JsonNode) leaf, listed));
             } else if (run.awaited().anyMatch(isMeant)) {
@@ -192,25 +248,40 @@ public final class Losses {
     }
 
     private void search(Visit visit) {
+        var old = compared(visit);
+        if (old == null && !hasNew) {
+            return; // it showed nothing here
+        }
         var node = visit.node;
         var listed = visit.listed;
+        var mayHideParts = false;
         for (var value : node.values) {
-            if (value != node.shown
-                    && isMeant.test(value.dot())
-                    && !listed.contains(value.dot())
-                    && isLost(visit, value)) {
+            if (value == node.shown
+                    || !isMeant.test(value.dot())
+                    || listed.contains(value.dot())
+                    || !isNew.test(value.dot()) && !shows(old, value.dot())) {
+                continue;
+            }
+            if (isLost(visit, value)) {
                 add(visit, value.dot(), text(valueWith(node, value)));
                 listed = listed.with(value.dot());
+            } else {
+                mayHideParts |= value.parts() != null;
             }
         }
         if (hasEdits(node)) {
             addEdits(visit);
         }
         // A hidden object may equal the shown one only because its members have lost, too.
-        search(visit, node.attachedToUnstable().contestedChildren(), listed);
-        searchHidden(visit, listed);
+        var children = (mayHideParts ? node.attachedToUnstable() : node).children.pieces();
+        var unchanged = old == null ? null : old.children.pieces();
+        for (var child : LeafTree.changed(children, unchanged, Siblings::isContested)) {
+            search(new Visit(visit, (JsonNode) child, listed));
+        }
+        searchHidden(visit, old, listed);
     }
 
+    /// @param value hidden, and new or shown by the earlier state
     private boolean isLost(Visit visit, Assigned value) {
         var node = visit.node;
         var isInserted =
@@ -218,8 +289,10 @@ public final class Losses {
         if (value.isPart() && !isInserted && (node.shown == null || node.shown.isPart())) {
             return false; // it is hidden with its container
         }
-        return (isNew.test(value.dot()) || shows(earlier(visit).node, value.dot()))
-                && !shows(node, value.dot());
+        if (value.isPatch() && node.shown != null && node.shown.isObject()) {
+            return false; // its members are in that object
+        }
+        return !shows(node, value.dot());
     }
 
     /// Whether a node shows the value with a dot, or an equal one.
@@ -275,7 +348,9 @@ public final class Losses {
         var node = visit.node;
         var old = earlier(visit).node;
         if (!node.edits.overflow(node.shown)
-                && (old == null || JsonEdits.areAlike(old.shown, node.shown))) {
+                && (old == null
+                        || JsonEdits.areAlike(old.shown, node.shown)
+                        || node.edits.areMany() && !isFirstLoss(visit, old))) {
             return;
         }
         Set<Dot> applied = new TreeSet<>();

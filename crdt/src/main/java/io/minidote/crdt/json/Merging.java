@@ -59,7 +59,7 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
     }
 
     private static boolean hasChildren(JsonNode node) {
-        return !node.children.isEmpty() || node.hidden != null;
+        return !node.children.isEmpty() || node.hasHidden();
     }
 
     private JsonNode attach(JsonNode node) {

@@ -22,12 +22,13 @@ final class NodeCodec {
     private static final int PACKED = 1;
     private static final int NODE = 2;
 
-    /// The kinds of values. Only the first two have a time.
+    /// The kinds of values. A stable value and a part have no time.
     private static final int DIRECT = 0;
 
     private static final int WEAK = 1;
     private static final int STABLE = 2;
     private static final int PART = 3;
+ private static final int PATCH = 4;
 
     /// The most bytes that are copied at a time.
     private static final int PIECE = 64 << 10;
@@ -75,7 +76,7 @@ final class NodeCodec {
         writeEdits(node.edits.list(), out);
         out.writeVarint(node.edits.known());
         var packable = new ArrayList<Siblings>();
-        var children = new AttachedChildren(node);
+        var children = new AttachedChildren(node.unparked());
         for (var each = children.shown(); each.hasNext(); ) {
             var leaf = each.next();
             if (leaf.isPackable()) {
@@ -121,7 +122,7 @@ final class NodeCodec {
         if (value.time() == Assigned.NO_TIME) {
             out.writeByte(value.isPart() ? PART : STABLE);
         } else {
-            out.writeByte(value.strength() == Strength.WEAK ? WEAK : DIRECT);
+            out.writeByte(value.isPatch() ? PATCH : value.strength() == Strength.WEAK ? WEAK : DIRECT);
             out.writeVarint(value.time());
         }
         if (step instanceof PathStep.Member) {
@@ -138,15 +139,27 @@ final class NodeCodec {
 
     static Assigned readValue(PathStep step, CausalReader in, Supplier<Bytes> text) {
         var dot = in.readDot();
-        var kind = in.readVarint(step instanceof PathStep.Root ? WEAK : PART, "a kind of value");
+        var kind = (int) in.readVarint(PATCH, "a kind of value");
+        var hasTime = kind != STABLE && kind != PART;
+        if (!hasTime && step instanceof PathStep.Root) {
+            throw in.malformed(in.position(), "a root with a time", "one without");
+        }
         var strength =
-                kind == WEAK ? Strength.WEAK : kind == PART ? Strength.PART : Strength.DIRECT;
-        var time = kind > WEAK ? Assigned.NO_TIME : in.readVarint(Long.MAX_VALUE, "a time");
+                switch (kind) {
+                    case WEAK -> Strength.WEAK;
+                    case PART -> Strength.PART;
+                    case PATCH -> Strength.PATCH;
+                    default -> Strength.DIRECT;
+                };
+        var time = hasTime ? in.readVarint(Long.MAX_VALUE, "a time") : Assigned.NO_TIME;
         var position =
                 step instanceof PathStep.Member ? in.readVarint(OrderKey.MOST, "a position") : 0;
         var folded = in.readVarint(OrderKey.MOST, "a rank");
 
         var value = new Assigned(dot, strength, time, position, text.get(), folded);
+        if (kind == PATCH && !value.isObject()) {
+            throw in.malformed(in.position(), "an object of a patch", "another value");
+        }
         if (folded > 0 && value.isContainer()) {
             throw in.malformed(in.position(), "edits in a scalar", "some in a container");
         }

@@ -25,7 +25,7 @@ final class NodeImage {
         blocks.forEach(block -> NodeCodec.writeEdits(block.firstLeaf().list(), image.item()));
         image.count(node.edits.known());
         writeSiblings(node.children.pieces(), image);
-        writeSiblings(node.hidden, image);
+        writeSiblings(node.unparked().hidden, image);
     }
 
     private static void writeSiblings(@Nullable Siblings siblings, ImageWriter image) {
@@ -77,7 +77,7 @@ final class NodeImage {
                 shown == 0 ? null : values.get(shown - 1),
                 edits,
                 children,
-                LeafTree.<Siblings>of(hidden));
+                LeafTree.<Siblings>of(hidden), Children.NONE);
     }
 
     private static JsonEdits readEdits(ImageReader image) {

@@ -51,6 +51,7 @@ public final class Preparation {
     private final ReplicaId self;
     private final List<Change> changes = new ArrayList<>(1);
     private final boolean isExtended;
+ private final boolean hasPatches;
     private @Nullable JsonNode root;
 
     /// For the longest key that it has made, if that is long.
@@ -58,7 +59,8 @@ public final class Preparation {
 
     Preparation(Content content, ReplicaId self, int level) {
         isExtended = !Capability.isPlain(level);
-        this.content = content;
+        hasPatches = Capability.TIMED_DOCUMENTS.isIn(level);
+ this.content = content;
         this.self = self;
     }
 
@@ -208,7 +210,7 @@ public final class Preparation {
         merge(target.path, target.node, position(target), patch.value(), target.node == null);
     }
 
-    /// An object that a patch creates is weak, so two patches that create it keep all members.
+    /// An object that a patch creates gives way to concurrent ones, so that all members stay.
     private void merge(
             List<PathStep> path,
             @Nullable JsonNode old,
@@ -220,7 +222,10 @@ public final class Preparation {
             return;
         }
         var object = old != null && old.value().isObject() ? old : null;
-        if (object == null) {
+        if (object == null && hasPatches) {
+            checkDepth(path.size(), EMPTY_OBJECT);
+            changes.add(JsonEffect.Assign.patch(path, Math.min(position, OrderKey.MOST)));
+        } else if (object == null) {
             assign(path, EMPTY_OBJECT, old == null, position);
         }
         var free = object == null ? 0 : nextPosition(object);

@@ -9,7 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Sorts the children of a node when another value wins. The value that was shown gets its own
 /// parts, and the winner's parts are shown with all other children.
+///
+/// If most children are [free][Summary], they stay together, shown or [parked][JsonNode#parked]. So
+/// the time depends on the parts of both values, and not on the updates inside them.
 final class Regrouping {
+
+    /// Sorting in so many inserted elements takes as long as adding one part to them.
+    private static final int ELEMENTS_PER_PART = 16;
 
     private final Packer ownParts = new Packer();
 
@@ -21,6 +27,90 @@ final class Regrouping {
     private Regrouping() {}
 
     static JsonNode apply(
+            JsonNode node,
+            boolean exists,
+            List<Assigned> values,
+            @Nullable Assigned winner,
+            JsonEdits edits) {
+        var rest = node.parked.suit(winner) && isFew(node.parked.count(), winner) ? node.unparked() : node;
+        var parked = rest.parked;
+        var stays = rest.children.suit(winner);
+        var count = rest.children.countFree();
+        var free = Children.NONE;
+        if (count > 0
+                && (stays ? !isFew(count, winner) : parked.isEmpty() || parked.suit(winner))) {
+            var owner = rest.value().dot();
+            var bound = new Packer();
+            LeafTree.list(rest.children.pieces(), Regrouping::hasBound)
+                    .forEach(leaf -> select(leaf, owner, true, bound));
+            free =
+                    rest.children.rewrite(
+                            Regrouping::hasBound,
+                            owner,
+                            (leaf, packer) -> {
+                                select(leaf, owner, false, packer);
+                                return true;
+                            });
+            rest = rest.with(Children.of(bound.pieces()), rest.hidden);
+        }
+        var sorted = sort(rest, exists, values, winner, edits);
+        if (parked.suit(winner)) {
+            return join(sorted, parked, free);
+        }
+        return stays
+                ? join(sorted, free, parked)
+                : join(sorted, Children.NONE, parked.isEmpty() ? free : parked);
+    }
+
+    /// Whether so many free children are better added to the parts of a container than these to them.
+    private static boolean isFew(int free, @Nullable Assigned container) {
+        var parts = container == null ? null : container.parts();
+        return container != null
+                && parts != null
+                && free <= (long) parts.count() * (container.isArray() ? ELEMENTS_PER_PART : 1);
+    }
+
+    private static boolean hasBound(Siblings piece) {
+        return piece.summary().bound() > 0;
+    }
+
+    /// Adds the bound children of a leaf that has some, or the free ones.
+    private static void select(Siblings leaf, Dot owner, boolean isBound, Packer packer) {
+        if (leaf.summary().bound() < leaf.count()) {
+            Children.nodes(leaf, owner).stream()
+                    .filter(child -> child.isBound() == isBound)
+                    .forEach(packer::add);
+        } else if (isBound) {
+            packer.add(leaf);
+        }
+    }
+
+    /// Gives a node the free children that were left out of the sorting.
+    private static JsonNode join(JsonNode node, Children shown, Children parked) {
+        if (shown.isEmpty() && parked.isEmpty()) {
+            return node; // nearly always
+        }
+        var result =
+                new JsonNode(
+                        node.step,
+                        node.exists,
+                        node.values,
+                        node.shown,
+                        node.edits,
+                        shown.isEmpty() ? node.children : shown,
+                        node.hidden,
+                        parked);
+        for (var each = new ChildCursor(node); !shown.isEmpty() && each.hasNext(); ) {
+            var child = each.next();
+            result =
+                    result.updateChild(
+                            child.step, (old, owner) -> old.isEmpty() ? child : old.plus(child, owner));
+        }
+        return result;
+    }
+
+    /// Sorts all children but the parked ones.
+    private static JsonNode sort(
             JsonNode node,
             boolean exists,
             List<Assigned> values,
@@ -40,7 +130,7 @@ final class Regrouping {
                         bare,
                         edits,
                         isArray ? interleave(parts, groups.inserted.pieces()) : parts,
-                        isArray ? null : HiddenChildren.of(groups.inserted));
+                        isArray ? null : HiddenChildren.of(groups.inserted), Children.NONE);
         for (var child : groups.others) {
             result =
                     result.updateChild(

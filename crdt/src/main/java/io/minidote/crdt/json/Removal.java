@@ -3,8 +3,10 @@ package io.minidote.crdt.json;
 import io.minidote.base.Bytes;
 import io.minidote.base.FewElements;
 import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +78,7 @@ record Removal(Seen seen, LongConsumer room) {
 
     private JsonNode hidden(JsonNode node, @Nullable Range range) {
         var rest = node;
-        var leaves = LeafTree.list(node.hidden);
+        var leaves = LeafTree.list(node.hidden, piece -> mayDrop(piece.summary().firsts()));
         for (var leaf : leaves) {
             if (leaf instanceof HiddenRun run
                     && (range == null || range.meets(run))
@@ -103,28 +105,50 @@ record Removal(Seen seen, LongConsumer room) {
 
     /// @param range null for all children
     private JsonNode children(JsonNode node, @Nullable Range range) {
-        var rest = node.hidden == null ? node : hidden(node, range);
-        var children = rest.children;
-        var pieces = children.pieces();
-        if (pieces == null || range != null && !rest.value().isArray()) {
-            return rest;
+        var all = mayDrop(node.parked.firsts()) ? node.unparked() : node;
+        var parent = all.hidden == null ? all : hidden(all, range);
+        if (parent.children.isEmpty() || range != null && !parent.value().isArray()) {
+            return parent;
         }
-        var from = range == null ? 0 : children.leafOf(range.first, Bytes.EMPTY);
-        var to = range == null ? pieces.leaves() : children.leafOf(range.last, Bytes.EMPTY) + 1;
-        var packer = children.begin(from);
         var moved = new ArrayList<JsonNode>();
-        var isChanged = false;
-        for (var at = from; at < to; at++) {
-            var isInside = range == null || at > from && at < to - 1;
-            isChanged |= sift(rest, LeafTree.leaf(pieces, at), range, isInside, packer, moved);
-        }
-        if (isChanged) {
-            rest = rest.with(children.end(packer, from, to, null), rest.hidden);
-        }
+        var left = range == null ? sift(parent, moved) : sift(parent, range, moved);
+        var rest = left.pieces() == parent.children.pieces() ? parent : parent.with(left, parent.hidden);
         for (var child : moved) {
             rest = rest.updateChild(child.step, (_, _) -> child);
         }
         return rest;
+    }
+
+    /// @param firsts see [Summary]
+    private boolean mayDrop(DotSet firsts) {
+        return firsts.anyMatch(seen.mayFollow());
+    }
+
+    /// The shown children that keep their place. It passes over those of concurrent updates.
+    private Children sift(JsonNode parent, List<JsonNode> moved) {
+        var owner = parent.value().dot();
+        var dropsParts = seen.has(owner);
+        return parent.children.rewrite(
+                piece -> {
+                    var summary = piece.summary();
+                    return dropsParts && summary.bound() > 0 || mayDrop(summary.firsts());
+                },
+                owner,
+                (leaf, packer) -> sift(parent, leaf, null, true, packer, moved));
+    }
+
+    private Children sift(JsonNode array, Range range, List<JsonNode> moved) {
+        var children = array.children;
+        var pieces = Objects.requireNonNull(children.pieces());
+        var from = children.leafOf(range.first, Bytes.EMPTY);
+        var to = children.leafOf(range.last, Bytes.EMPTY) + 1;
+        var packer = children.begin(from);
+        var isChanged = false;
+        for (var at = from; at < to; at++) {
+            var isInside = at > from && at < to - 1;
+            isChanged |= sift(array, LeafTree.leaf(pieces, at), range, isInside, packer, moved);
+        }
+        return isChanged ? children.end(packer, from, to, null) : children;
     }
 
     /// Adds the rest of a leaf to a packer, and the children that leave their place to a list.

@@ -18,8 +18,7 @@ final class SameLayout {
                 && one.edits.list().equals(other.edits.list())
                 && of(one.children, other.children)
                 && inPairs(
-                        LeafTree.list(one.hidden),
-                        LeafTree.list(other.hidden),
+                        LeafTree.list(one.unparked().hidden), LeafTree.list(other.unparked().hidden),
                         SameLayout::ofLeaves);
     }
 

@@ -4,6 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.DotSet;
+import org.jspecify.annotations.Nullable;
 
 /// Children of one container that follow each other: one [JsonNode], a [TextRun], a [HiddenRun], or
 /// a branch of these.
@@ -37,6 +38,8 @@ sealed interface Siblings extends LeafTree<Siblings>, Weighed
     /// Whether something here is hidden, or has edits, which may not fit their value.
     boolean isContested();
 
+    Summary summary();
+
     /// The key of the first child, which must be shown.
     OrderKey firstKey();
 
@@ -63,41 +66,112 @@ sealed interface Siblings extends LeafTree<Siblings>, Weighed
 
     @Override
     default Siblings before(Siblings right) {
-        return new Branch(
-                this,
-                right,
-                firstLeaf(),
-                (byte) (1 + Math.max(height(), right.height())),
-                leaves() + right.leaves(),
-                count() + right.count(),
-                length() + right.length(),
-                noteBytes() + right.noteBytes(),
-                Branch.WEIGHT + weight() + right.weight(),
-                Seen.firsts(awaited(), right.awaited()),
-                isPackable() && right.isPackable(),
-                isContested() || right.isContested());
+        return new Branch(this, right);
     }
 
-    record Branch(
-            Siblings left,
-            Siblings right,
-            Siblings firstLeaf,
-            byte levels,
-            int leaves,
-            int count,
-            long length,
-            long noteBytes,
-            long weight,
-            DotSet awaited,
-            boolean isPackable,
-            boolean isContested)
-            implements Siblings {
+    final class Branch implements Siblings {
 
-        private static final long WEIGHT = Weighed.object(51);
+        private static final long WEIGHT = Weighed.object(55);
 
-        @Override
-        public int height() {
-            return levels;
+        private final Siblings left;
+        private final Siblings right;
+        private final Siblings firstLeaf;
+        private final byte height;
+        private final int leaves;
+        private final int count;
+        private final long length;
+        private final long noteBytes;
+        private final long weight;
+        private final DotSet awaited;
+        private final boolean isPackable;
+        private final boolean isContested;
+
+        /// Threads that race find the same.
+        private @Nullable Summary summary;
+
+        private Branch(Siblings left, Siblings right) {
+            this.left = left;
+            this.right = right;
+            firstLeaf = left.firstLeaf();
+            height = (byte) (1 + Math.max(left.height(), right.height()));
+            leaves = left.leaves() + right.leaves();
+            count = left.count() + right.count();
+            length = left.length() + right.length();
+            noteBytes = left.noteBytes() + right.noteBytes();
+            weight = WEIGHT + left.weight() + right.weight();
+            awaited = Seen.firsts(left.awaited(), right.awaited());
+            isPackable = left.isPackable() && right.isPackable();
+            isContested = left.isContested() || right.isContested();
+        }
+
+@Override
+public Siblings left() {
+return left;
+}
+
+@Override
+public Siblings right() {
+return right;
+}
+
+@Override
+public Siblings firstLeaf() {
+return firstLeaf;
+}
+
+@Override
+public int height() {
+return height;
+}
+
+@Override
+public int leaves() {
+return leaves;
+}
+
+@Override
+public int count() {
+return count;
+}
+
+@Override
+public long length() {
+return length;
+}
+
+@Override
+public long noteBytes() {
+return noteBytes;
+}
+
+@Override
+public long weight() {
+return weight;
+}
+
+@Override
+public DotSet awaited() {
+return awaited;
+}
+
+@Override
+public boolean isPackable() {
+return isPackable;
+}
+
+@Override
+public boolean isContested() {
+return isContested;
+}
+
+@Override
+        public Summary summary() {
+            var known = summary;
+            if (known == null) {
+                known = left.summary().plus(right.summary());
+                summary = known;
+            }
+            return known;
         }
 
         @Override

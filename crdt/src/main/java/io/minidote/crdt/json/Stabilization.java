@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Quota;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// A stable hidden entry is dropped: an effect that could reveal it has seen it, and drops it.
 /// Stable leading edits are folded into a stable value. A stable value without a rival loses its
 /// time. The root keeps its time, so the assignment of a whole document leaves nothing to do.
+///
+/// Beside an object of a patch, the winner may depend on hidden values. These are _pinned_, without their parts, until the
+/// winner is stable. Then no rival can arrive any more, and it becomes a direct value.
 final class Stabilization {
 
     private Stabilization() {}
@@ -25,10 +29,12 @@ final class Stabilization {
         if (node.hidden != null) {
             awaited = Seen.firsts(awaited, node.hidden.awaited());
         }
+        awaited = Seen.firsts(awaited, node.parked.firsts());
         var shown = node.shown;
+        var isPinned = isPinned(shown, node.values);
         for (var i = 0; i < node.values.size(); i++) {
             var value = node.values.get(i);
-            if (value != shown || mayLoseTime(node.step, value, node.values)) {
+            if (isPinned ? value == shown || value.isPart() || value.parts() != null : value != shown || mayLoseTime(node.step, value, node.values)) {
                 awaited = Seen.firsts(awaited, value.dot());
             }
         }
@@ -40,6 +46,13 @@ final class Stabilization {
                 shown == null || shown.isContainer()
                         ? node.edits.tally().firsts()
                         : node.edits.awaited(shown.dot()));
+    }
+
+    private static boolean isPinned(@Nullable Assigned shown, List<Assigned> values) {
+        return shown != null
+                && (shown.isPatch()
+                        || shown.strength() == Assigned.Strength.WEAK
+                                && FewElements.anyMatch(values, Assigned::isPatch));
     }
 
     private static boolean mayLoseTime(PathStep step, Assigned shown, List<Assigned> values) {
@@ -58,6 +71,9 @@ final class Stabilization {
     static JsonNode apply(JsonNode node, @Nullable Dot owner, VectorClock stable, Quota quota) {
         if (!node.awaited().anyMatch(stable::contains)) {
             return node;
+        }
+        if (node.parked.firsts().anyMatch(stable::contains)) {
+            return apply(node.unparked(), owner, stable, quota);
         }
         var due = due(node.children.pieces(), stable);
         due.addAll(due(node.hidden, stable));
@@ -99,7 +115,14 @@ final class Stabilization {
     private static JsonNode applyAtPath(JsonNode node, @Nullable Dot owner, VectorClock stable) {
         var shown = node.shown;
         var values = new ArrayList<>(node.values);
-        values.removeIf(value -> value != shown && stable.contains(value.dot()));
+        var isPinned = isPinned(shown, values);
+        if (isPinned && stable.contains(node.value().dot())) {
+            values.replaceAll(value -> value == shown ? value.asDirect() : value);
+            return applyAtPath(node.with(node.exists, List.copyOf(values), node.edits, owner), owner, stable);
+        }
+        values.removeIf(value ->
+                value != shown && stable.contains(value.dot()) && (!isPinned || value.isPart()));
+ values.replaceAll(value -> stable.contains(value.dot()) ? value.withParts(null) : value);
         JsonEdits edits;
         var kept = shown;
         if (shown == null || shown.isContainer()) {

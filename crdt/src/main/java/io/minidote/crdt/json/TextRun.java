@@ -33,6 +33,32 @@ record TextRun(Bytes text, int count, OrderKey firstKey, Notes notes, boolean ar
     }
 
     @Override
+    public Summary summary() {
+        if (hasOnlyParts()) {
+            return new Summary(DotSet.EMPTY, count);
+        }
+        var list = notes.list();
+        var free = 0;
+        for (var i = 0; i < list.size(); i++) {
+            var note = list.get(i);
+            if (areMembers) {
+                free += note.dot() == null ? 0 : 1;
+            } else if (!note.key().isLiteral()) {
+                free += (i + 1 == list.size() ? count : list.get(i + 1).index()) - note.index();
+            }
+        }
+        var firsts = new DotSet[] {DotSet.EMPTY};
+        var _ =
+                Note.allDots(
+                        list,
+                        dot -> {
+                            firsts[0] = Seen.firsts(firsts[0], dot);
+                            return true;
+                        });
+        return new Summary(firsts[0], count - free);
+    }
+
+    @Override
     public Bytes firstName() {
         return areMembers ? text.slice(1, Texts.endOfString(text, 0) - 1) : Bytes.EMPTY;
     }

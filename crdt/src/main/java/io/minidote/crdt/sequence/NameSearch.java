@@ -10,7 +10,19 @@ import java.util.function.Predicate;
 /// a result does it build and use [NameFilter]s.
 final class NameSearch {
 
+    /// The runs that are sought.
+    enum Scope {
+        /// Those with these places.
+        PLACES,
+        /// Those that hold these elements, or held them.
+        HOLDING,
+        /// Those that show these elements.
+        SHOWING
+    }
+
     private static final int MOST_MISSES = 4;
+
+    private final Scope scope;
 
     private final Names names;
     private final int replica;
@@ -23,7 +35,8 @@ final class NameSearch {
     /// @param replica the number of the replica in `names`
     /// @param near the rank at which the search begins
     /// @param ends receives the first place of each candidate, and tells whether the search ends
-    NameSearch(Names names, int replica, long near, Predicate<Place> ends) {
+    NameSearch(Names names, Scope scope, int replica, long near, Predicate<Place> ends) {
+        this.scope = scope;
         this.names = names;
         this.replica = replica;
         this.near = near;
@@ -39,11 +52,21 @@ final class NameSearch {
 
     /// See [RunNode#search].
     boolean visit(RunNode node, long rank, long before) {
-        if (!RunBounds.mayHave(node.bounds, replica, firstKey, lastKey)) {
+        var bounds = scope == Scope.PLACES ? node.placeBounds() : node.bounds;
+        if (skips(node.shown) || !RunBounds.mayHave(bounds, replica, firstKey, lastKey)) {
             return false;
         }
         misses += node.height == 0 ? 1 : 0;
         return node.search(this, rank, before);
+    }
+
+    /// Whether runs with so many visible elements are of no interest.
+    boolean skips(long shown) {
+        return shown == 0 && scope == Scope.SHOWING;
+    }
+
+    boolean followsMoves() {
+        return scope != Scope.PLACES;
     }
 
     boolean needsFilters() {

@@ -64,7 +64,7 @@ public final class RangeRemoval {
     public Runs apply() {
         var tree = remove(runs.tree(), 0);
         var left = elements.replace(kept, kept + cut, List.of());
-        return new Runs(tree, left, numbers, runs.changed()).without(moved, stamp.dot());
+        return runs.next(tree, left, numbers, runs.changed()).without(moved, stamp.dot());
     }
 
     private void keep(long count) {
@@ -80,11 +80,36 @@ public final class RangeRemoval {
         var to = last == null ? Long.MAX_VALUE : last.rank();
         if (rank > to
                 || rank + node.size <= from
-                || !atMostSeen.mayHaveNames(node.bounds)
-                || node.shown == 0 && spares(node)) {
+                || !atMostSeen.mayHaveNames(kind == Kind.RESET ? node.bounds : node.placeBounds())
+                || node.shown == 0 && spares(node) || wasEmpty(node)) {
             keep(node.shown);
             return node;
         }
+        var pending = moved.size();
+        var rest = remove(node, rank, from, to);
+        if (rest != null
+                && kind == Kind.VISIBLE
+                && rank > from
+                && rank + node.size <= to
+                && moved.size() == pending
+                && stamp.seen().get(stamp.dot().replica()) == stamp.first().counter() - 1) {
+            rest.emptyAfter = atMostSeen;
+        }
+        return rest;
+    }
+
+    /// Whether the issuer has seen an earlier removal of all that it saw below a node. During a
+    /// partition, the removed runs of both sides may lie in every leaf.
+    private boolean wasEmpty(RunNode node) {
+        var earlier = node.emptyAfter;
+        return earlier != null
+                && kind != Kind.RESET
+                && seen.covers(earlier)
+                && !atMostSeen.mayHaveMoreNames(earlier, node.placeBounds());
+    }
+
+    /// @param from the rank of the first run of the range, and `to` that of the last
+    private @Nullable RunNode remove(RunNode node, long rank, long from, long to) {
         if (rank > from && rank + node.size <= to && seen.hasAllNames(node.bounds)) {
             if (kind == Kind.STABLE) {
                 cut += node.shown;

@@ -198,6 +198,27 @@ public final class RunBounds {
             return known;
         }
 
+        boolean covers(Known other) {
+            for (var replica = 1; replica < other.counters.length; replica++) {
+                if (other.counters[replica] > (replica < counters.length ? counters[replica] : 0)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /// Whether it may have names that an earlier clock lacks.
+        boolean mayHaveMoreNames(Known earlier, long[] bounds) {
+            for (var replica = 1; at(replica) < bounds.length; replica++) {
+                var before = replica < earlier.counters.length ? earlier.counters[replica] : 0;
+                if (counters[replica] > before
+                        && bounds[at(replica) + GREATEST_NAME] >= key(before + 1, 0)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         boolean hasAllNames(long[] bounds) {
             for (var replica = 1; at(replica) < bounds.length; replica++) {
                 if (bounds[at(replica) + GREATEST_NAME] >= key(counters[replica] + 1, 0)) {

@@ -114,6 +114,17 @@ public final class RunLeaf extends RunNode {
     }
 
     @Override
+    long[] measurePlaces() {
+        var heads = heads();
+        var places = new long[bounds.length];
+        for (var i = 0; i < size; i++) {
+            heads.read(i);
+            RunBounds.addKeys(places, heads.replica, heads.firstKey(), heads.lastKey());
+        }
+        return places;
+    }
+
+    @Override
     public List<Run> runs() {
         var heads = heads();
         var runs = new ArrayList<Run>((int) size);
@@ -163,8 +174,7 @@ public final class RunLeaf extends RunNode {
         var elements = before;
         for (var i = 0; i < size; i++) {
             var next = heads.read(i);
-            if ((RunCodec.isMoved(heads.kind)
-                            || search.meets(heads.replica, heads.firstKey(), heads.lastKey()))
+            if (!search.skips(next) && (search.followsMoves() && RunCodec.isMoved(heads.kind) || search.meets(heads.replica, heads.firstKey(), heads.lastKey()))
                     && search.offer(new Place(rank + i, elements, heads.run(i), 0))) {
                 return true;
             }

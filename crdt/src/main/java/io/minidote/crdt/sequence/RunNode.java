@@ -22,11 +22,40 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
     /// See [RunBounds].
     public final long[] bounds;
 
+    /// The events of a removal, with itself, after which its issuer saw no element here. Null unless
+    /// one has read this node. Threads replace it without ordering.
+    RunBounds.@Nullable Known emptyAfter;
+
+    /// Null until it is needed.
+    private volatile long @Nullable [] placeBounds;
+
     /// @param weight without the node itself and its bounds
     RunNode(int height, long size, long shown, long[] bounds, long weight) {
         super(height, size, weight + ownWeight(bounds));
         this.shown = shown;
         this.bounds = bounds;
+    }
+
+    /// Bounds of the names of its places, without those of elements that moves have brought. An
+    /// element may have been at very many places.
+    final long[] placeBounds() {
+        if (bounds[RunBounds.MOVED] == 0) {
+            return bounds; // nearly always
+        }
+        var known = placeBounds;
+        if (known == null) {
+            known = measurePlaces();
+            placeBounds = known;
+        }
+        return known;
+    }
+
+    long[] measurePlaces() {
+        var all = new long[bounds.length];
+        for (var child : children()) {
+            RunBounds.addAll(all, child.placeBounds());
+        }
+        return all;
     }
 
     static long ownWeight(long[] bounds) {

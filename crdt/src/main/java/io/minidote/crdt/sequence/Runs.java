@@ -8,6 +8,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.sequence.NameSearch.Scope;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayDeque;
@@ -67,11 +68,22 @@ public final class Runs implements Weighed {
     /// The place that was found last, by any thread. An effect is applied where it was prepared.
     private @Nullable Place recent;
 
+    /// The branch that an insert has searched last, in this version or an earlier one. Threads
+    /// replace it without ordering.
+    SequenceTree.@Nullable Extent lastBranch;
+
     Runs(@Nullable RunNode tree, ElementRope elements, ReplicaNumbers numbers, long changed) {
         this.tree = Rope.<RunNode>root(tree, RunLeaf.EMPTY);
         this.elements = elements;
         this.numbers = numbers;
         this.changed = changed;
+    }
+
+    /// The next version.
+    Runs next(@Nullable RunNode tree, ElementRope elements, ReplicaNumbers numbers, long changed) {
+        var next = new Runs(tree, elements, numbers, changed);
+        next.lastBranch = lastBranch;
+        return next;
     }
 
     public RunNode tree() {
@@ -191,12 +203,12 @@ public final class Runs implements Weighed {
 
     // --- names
 
-    private void search(Names names, Predicate<Place> ends) {
+    private void search(Names names, Scope scope, Predicate<Place> ends) {
         var replica = numbers.find(names.first().replica());
         if (replica > 0) {
             var place = recent;
             var _ =
-                    new NameSearch(names, replica, place == null ? changed : place.rank, ends)
+                    new NameSearch(names, scope, replica, place == null ? changed : place.rank, ends)
                             .visit(tree, 0, 0);
         }
     }
@@ -207,8 +219,7 @@ public final class Runs implements Weighed {
         if (place == null || place.run.indexOf(position) < 0) {
             var found = new ArrayList<Place>(1);
             search(
-                    new Names(position, false, 1),
-                    each -> each.run.indexOf(position) >= 0 && found.add(each));
+                    new Names(position, false, 1), Scope.PLACES, each -> each.run.indexOf(position) >= 0 && found.add(each));
             if (found.isEmpty()) {
                 return null;
             }
@@ -229,28 +240,48 @@ public final class Runs implements Weighed {
 
     /// The runs that have some of these places, in order.
     List<Place> named(Names places) {
-        return collect(places, false);
+        return collect(places, Scope.PLACES);
     }
 
     /// The runs that hold some of these elements, or held them until they were removed or moved
     /// away, in order.
     public List<Place> holding(Names names) {
-        return collect(names, hasMoves());
+        return collect(names, hasMoves() ? Scope.HOLDING : Scope.PLACES);
     }
 
-    private List<Place> collect(Names names, boolean followsMoves) {
+    /// The runs that show some of these elements, in order, and perhaps removed ones.
+    public List<Place> showing(Names names) {
+        return collect(names, hasMoves() ? Scope.SHOWING : Scope.PLACES);
+    }
+
+    /// The place to which a move has brought an element; null if the event is no such move.
+    @Nullable Place broughtBy(Dot move, Position element) {
+        var found = new ArrayList<Place>(1);
+        search(
+                new Names(Position.of(move, 0), false, RunCodec.LONGEST),
+                Scope.PLACES,
+                each ->
+                        each.run.moved().isPresent()
+                                && each.run.first().dot().equals(move)
+                                && each.run.names().indexOf(element) >= 0
+                                && found.add(each.at(each.run.names().indexOf(element))));
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    private List<Place> collect(Names names, Scope scope) {
         var place = recent;
-        if (place != null && accounted(place.run, names, followsMoves) == names.count()) {
+        if (place != null && accounted(place.run, names, scope) == names.count()) {
             return List.of(place);
         }
         var found = new ArrayList<Place>(1);
         var missing = new int[] {names.count()};
         search(
                 names,
+                scope,
                 each -> {
-                    if ((followsMoves ? each.run.names() : each.run.places()).meets(names)) {
+                    if ((scope == Scope.PLACES ? each.run.places() : each.run.names()).meets(names)) {
                         found.add(each);
-                        missing[0] -= accounted(each.run, names, followsMoves);
+                        missing[0] -= accounted(each.run, names, scope);
                     }
                     return missing[0] == 0;
                 });
@@ -263,10 +294,13 @@ public final class Runs implements Weighed {
 
     /// How many of the names need no further search. An element that is visible where it was
     /// inserted has no other place.
-    private static int accounted(Run run, Names names, boolean followsMoves) {
-        return followsMoves && (run.moved().isPresent() || run.shown() == 0)
-                ? 0
-                : run.places().countCommon(names);
+    private static int accounted(Run run, Names names, Scope scope) {
+        return switch (scope) {
+            case PLACES -> run.places().countCommon(names);
+            case HOLDING ->
+                    run.moved().isPresent() || run.shown() == 0 ? 0 : run.places().countCommon(names);
+            case SHOWING -> run.shown() == 0 ? 0 : run.names().countCommon(names);
+        };
     }
 
     /// The place where clients see an element.
@@ -276,7 +310,7 @@ public final class Runs implements Weighed {
             return first;
         }
         for (var typed : List.of(true, false)) {
-            for (var place : holding(new Names(element, typed, 1))) {
+            for (var place : showing(new Names(element, typed, 1))) {
                 var index = place.run.names().indexOf(element);
                 if (place.run.shown() > 0 && index >= 0) {
                     return place.at(index);
@@ -373,7 +407,7 @@ public final class Runs implements Weighed {
         for (var i = 0; i < added.size(); i++) {
             more = RunCodec.numbering(added.get(i), more);
         }
-        var spliced = new Runs(tree.splice(rank, count, added, more), shown, more, rank);
+        var spliced = next(tree.splice(rank, count, added, more), shown, more, rank);
         return spliced.removedSteps() > removedSteps() ? spliced.packed() : spliced;
     }
 
@@ -393,7 +427,7 @@ public final class Runs implements Weighed {
     public Runs compacted() {
         return tree.bounds[RunBounds.DEFERRED] == 0
                 ? this
-                : new Runs(((RunBranch) tree).compacted(), elements, numbers, changed);
+                : next(((RunBranch) tree).compacted(), elements, numbers, changed);
     }
 
     /// Drops metadata that is no longer needed once `stable` is. Visits only the leaves that have

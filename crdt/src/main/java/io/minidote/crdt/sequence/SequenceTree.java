@@ -43,6 +43,9 @@ public final class SequenceTree {
         }
     }
 
+    /// A branch with two of its places. It also has all places between them.
+    record Extent(Branch branch, Position low, Position high) {}
+
     private static final Hook BEFORE_STABLE = new Hook(Optional.empty(), Side.RIGHT, 1);
 
     private final Runs runs;
@@ -170,6 +173,7 @@ public final class SequenceTree {
             return runs.insert(rank, before, brought);
         }
         var tree = new SequenceTree(runs, stamp::saw);
+ tree.recall();
         var guess = Math.clamp(step * (runs.changed() - nearest), 0, most - 1);
         var gap =
                 rank
@@ -178,8 +182,33 @@ public final class SequenceTree {
                                         most,
                                         guess,
                                         n -> tree.isCloser(nearest + step * n, branch));
-        return runs.insert(
-                gap, gap == runs.size() ? runs.elements().size : runs.at(gap).before(), brought);
+        tree.remember();
+ return runs.insert(gap, gap == runs.size() ? runs.elements().size : runs.at(gap).before(), brought);
+    }
+
+    /// Begins with the branch that the last insert has found. Many inserts may lie beside one whose
+    /// hooks are a long chain.
+    private void recall() {
+        var last = runs.lastBranch;
+        if (last == null
+                || known.test(last.branch.top.dot())
+                || last.branch.parent.filter(parent -> !known.test(parent.dot())).isPresent()) {
+            return;
+        }
+        var low = runs.find(last.low);
+        var high = runs.find(last.high);
+        if (low != null && high != null) {
+            found = last.branch;
+            lowest = low.rank();
+            highest = high.rank();
+        }
+    }
+
+    private void remember() {
+        if (found != null && highest - lowest > RunLeaf.MOST_RUNS) {
+            runs.lastBranch =
+                    new Extent(found, runs.at(lowest).run().last(), runs.at(highest).run().last());
+        }
     }
 
     /// The length of the prefix of the numbers below `most` that `accepts` accepts. The steps of

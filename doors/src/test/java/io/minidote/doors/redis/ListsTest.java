@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What lists are when two replicas write at the same time, and when they are long.
 @Timeout(60)
@@ -92,6 +94,28 @@ class ListsTest {
         concurrently("LMOVE queue mine LEFT RIGHT", "RPUSH queue 3");
         assertThat(both("LRANGE", "queue", "0", "-1")).isEqualTo("[\"3\"]");
         assertThat(both("LRANGE", "mine", "0", "-1")).isEqualTo("[\"1\", \"2\"]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    RPOPLPUSH l l            | RPOPLPUSH l l           | c a b
+                    BRPOPLPUSH l l 0         | LMOVE l l RIGHT LEFT    | c a b
+                    BLMOVE l l LEFT RIGHT 0  | LMOVE l l LEFT RIGHT    | b c a
+                    RPOPLPUSH l l            | LMOVE l l LEFT RIGHT    | c b a
+                    RPOPLPUSH l l            | LREM l 0 c              | a b
+                    LREM l 0 c               | RPOPLPUSH l l           | a b
+                    RPOPLPUSH l l            | RPOP l                  | a b
+                    RPOPLPUSH l l            | LTRIM l 0 0             | a
+                    RPOPLPUSH l l            | LSET l 2 x              | x a b
+                    RPOPLPUSH l l            | RPUSH l d               | c a b d
+                    """)
+    void aRotationIsAMove(String atA, String atB, String result) throws Exception {
+        a.ask("RPUSH", "l", "a", "b", "c");
+        concurrently(atA, atB);
+        assertThat(both("LRANGE", "l", "0", "-1").replaceAll("[\\[\\]\",]", "")).isEqualTo(result);
     }
 
     @Test

@@ -51,7 +51,8 @@ public final class Lists {
             "removes what this replica has seen: two replicas may return the same " + "element";
     static final String MOVES =
             "an insert and a removal, visible together: nothing is lost, and two replicas that move"
-                    + " the same element leave it at both destinations";
+                    + " the same element leave it at both destinations. Within one list it is a move:"
+ + " the element is there once, and a concurrent removal wins";
 
     private static final String PUSHES =
             "nothing is lost: concurrent pushes at one end each stay together, in "

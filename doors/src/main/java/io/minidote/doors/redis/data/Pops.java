@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
@@ -114,8 +115,8 @@ public final class Pops {
                 : move(writing, request, from.get(), to.get());
     }
 
-    /// Inserts before it removes. If source and target are the same list, it is never empty in
-    /// between, which would make it a new key.
+    /// Within one list the element keeps its name, from format level 8 on. Otherwise it inserts
+    /// before it removes: a list that is empty in between would be a new key.
     static Answer move(Writing writing, Request request, End from, End to) {
         var context = ReadContext.of(writing);
         var source = Lists.KIND.find(context, request.bucket(), request.word(1));
@@ -134,6 +135,10 @@ public final class Pops {
         var same = request.word(1).equals(request.word(2));
         if (same && from == to) {
             return done;
+        }
+        if (same && Capability.PLACED_MOVES.isIn(writing.level())) {
+            var move = from == End.LEFT ? new Operation.Move(0, 1, -1) : new Operation.Move(-1, 1, 0);
+            return RedisType.update(writing, Lists.KIND.key(request, 1), move, done);
         }
         return Lists.push(writing, Lists.KIND.key(request, 2), to, moved, done)
                         instanceof Answer.Failure failure

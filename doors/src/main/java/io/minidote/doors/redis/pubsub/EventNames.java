@@ -4,18 +4,29 @@ import static io.minidote.doors.redis.command.KeyEvent.NONE;
 
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Sequence;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.types.HashKeys;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.transaction.Effect;
+import java.util.List;
 
 /// Redis's names for changes of a key. The effect gives the name, not its origin; the command gives
 /// a more precise one if it ran here.
 final class EventNames {
 
     private EventNames() {}
+
+    /// The names for an effect. Redis reports the move of one element as a push and a pop.
+    static List<String> all(Effect<?, ?, ?> effect) {
+        return effect.effect() instanceof Sequence.Effect.MoveFrom(var move, _)
+                        && move.names().size() == 1
+                        && move.names().getFirst().count() == 1
+                ? List.of("linsert", "lrem")
+                : List.of(of(effect));
+    }
 
     /// The name for an effect; [KeyEvent#NONE] if the effect has no event of its own.
     static <S extends Crdt<S, O, E>, O, E> String of(Effect<S, O, E> effect) {

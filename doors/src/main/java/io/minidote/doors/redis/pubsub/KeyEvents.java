@@ -162,7 +162,7 @@ public final class KeyEvents {
             if (!wants(EventNames.kind(effect)) && !last.copies()) {
                 continue;
             }
-            var name = EventNames.of(effect);
+            for (var name : EventNames.all(effect)) {
             if (name.equals(KeyEvent.NONE) && effect.key().type() == Expiry.TYPE) {
                 continue; // it would repeat the event of its command
             }
@@ -173,7 +173,8 @@ public final class KeyEvents {
                 add(
                         lifetime ? lifetimes : events,
                         new Event(last.copies() ? 'g' : EventNames.kind(effect), exact));
-            }
+}
+}
         }
         events.addAll(lifetimes);
         if (!changed.after()) {

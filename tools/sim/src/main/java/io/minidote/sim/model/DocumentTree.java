@@ -1,6 +1,7 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.json.JsonEdit;
 import io.minidote.crdt.json.JsonEffect;
@@ -32,12 +33,14 @@ final class DocumentTree {
     /// An effect, whose dot names the elements that it makes.
     record Logged(Dot dot, JsonEffect effect) {}
 
-    /// In ascending order: a value for an absent place, a part of a container, an assignment.
+    /// In ascending order: a value for an absent place, a part of a container, an assignment. The
+ /// object of a merge patch stands outside that order.
     private enum Strength {
         WEAK,
         PART,
-        DIRECT
-    }
+ DIRECT,
+ PATCH
+ }
 
     private sealed interface Entry {
         Update by();
@@ -110,9 +113,15 @@ final class DocumentTree {
 
     private void apply(JsonEffect.Change change, Update by, Dot dot) {
         switch (change) {
-            case JsonEffect.Assign(_, var text, var isWeak, _) -> {
+            case JsonEffect.Assign(_, var text, var kind, _) -> {
                 drop(by, Present.class::isInstance);
-                add(by, dot, isWeak ? Strength.WEAK : Strength.DIRECT, text.value());
+                var strength =
+                        switch (kind) {
+                            case PLAIN -> Strength.DIRECT;
+                            case WEAK -> Strength.WEAK;
+                            case PATCH -> Strength.PATCH;
+                        };
+                add(by, dot, strength, text.value());
             }
             case JsonEffect.Remove _ -> drop(by, _ -> false);
             case JsonEffect.Clear _ -> drop(by, _ -> true);
@@ -157,12 +166,8 @@ final class DocumentTree {
     ///
     /// @param owner the update whose parts count here; null for none
     private @Nullable Object value(@Nullable Update owner) {
-        var shown =
-                entries(Value.class)
-                        .filter(it -> it.strength != Strength.PART || it.by.equals(owner))
-                        .max(BY_RANK)
-                        .orElse(null);
-        if (shown == null) {
+        var shown = shown(owner);
+if (shown == null) {
             return null;
         }
         return switch (shown.value.kind()) {
@@ -170,6 +175,47 @@ final class DocumentTree {
             case ARRAY -> elements(shown.by);
             default -> edited(Documents.tree(shown.value));
         };
+    }
+
+    /// A patch joins a concurrent object, and replaces any other value but a newer assignment.
+    private @Nullable Value shown(@Nullable Update owner) {
+        var patch = entries(Value.class).filter(it -> it.strength == Strength.PATCH).max(BY_RANK).orElse(null);
+        var best =
+                entries(Value.class)
+                        .filter(it -> it.strength != Strength.PATCH)
+                        .filter(it ->
+                                it.strength != Strength.PART
+                                        || it.by.equals(owner) && (patch == null || isObject(it)))
+                        .max(BY_RANK)
+                        .orElse(null);
+        if (patch == null || best == null) {
+            return patch == null ? best : patch;
+        }
+        var asAssigned = new Value(patch.by, Strength.DIRECT, patch.value);
+        return isObject(best) || BY_RANK.compare(best, asAssigned) > 0 ? best : patch;
+    }
+
+    private static boolean isObject(Value value) {
+        return value.value.kind() == JsonValue.Kind.OBJECT;
+    }
+
+    /// Whether an edit lies between two appends of another transaction, and all are of format level 8.
+    private static boolean isTorn(List<Edit> edits) {
+        var ended = new ArrayList<Update>();
+        var isTorn = false;
+        for (var i = 1; i < edits.size(); i++) {
+            var before = edits.get(i - 1);
+            var edit = edits.get(i);
+            if (!edit.by.sharesCommit(before.by)) {
+                isTorn |= ended.stream().anyMatch(edit.by::sharesCommit);
+                ended.add(before.by);
+            }
+        }
+        return isTorn
+                && edits.stream()
+                        .allMatch(it ->
+                                it.edit instanceof JsonEdit.Append
+                                        && Capability.TIMED_DOCUMENTS.isIn(it.by.commit().level));
     }
 
     private Object members(Update owner) {
@@ -201,7 +247,11 @@ final class DocumentTree {
     private Object edited(Object scalar) {
         var value = scalar;
         var inOrder = Comparator.comparingLong(Edit::rank).thenComparing(Edit::by, Update.BY_DOT);
-        for (var each : entries(Edit.class).sorted(inOrder).toList()) {
+        var edits = entries(Edit.class).sorted(inOrder).toList();
+        if (scalar instanceof String string && string.endsWith("\"") && isTorn(edits)) {
+            return "a string with the appends of each transaction in one piece";
+        }
+        for (var each : edits) {
             if (each.edit instanceof JsonEdit.Calculate(var arithmetic, var operand, _)
                     && value instanceof Number number) {
                 value = Objects.requireNonNullElse(arithmetic.apply(number, operand), number);

@@ -12,6 +12,7 @@ import io.minidote.json.JsonValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,9 @@ public final class DocumentChanges {
     public static Intent intent(Key<JsonDocument, JsonOperation, JsonEffect> key, long seed) {
         return writing -> {
             var operation = new DocumentChanges(new Chance(seed)).any(writing.read(key).root());
-            return Change.all(List.of(new Change<>(key, operation))).on(writing);
+            Change<?, ?, ?> change = new Change<>(key, operation);
+            var times = operation instanceof JsonOperation.Append && seed % 2 == 0 ? 2 : 1;
+            return Change.all(Collections.nCopies(times, change)).on(writing);
         };
     }
 
