@@ -21,7 +21,7 @@ module io.minidote.core {
             io.minidote.http,
             io.minidote.node,
             io.minidote.sim;
-    exports io.minidote.engine to
+    exports io.minidote.server to
             io.minidote.node,
             io.minidote.sim;
     exports io.minidote.eviction to
@@ -35,7 +35,7 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.node,
             io.minidote.storage;
-    exports io.minidote.life to
+    exports io.minidote.server.life to
             io.minidote.node,
             io.minidote.sim;
     exports io.minidote.membership to

@@ -49,7 +49,7 @@ class LayersTest {
     void offencesAreFoundInTheWrongOrder() throws IOException {
         assertThat(offences(order().reversed()))
                 .contains(
-                        "Replica.java in engine uses state", "Replica.class in engine uses state");
+                        "Replica.java in server uses state", "Replica.class in server uses state");
     }
 
     @Test
@@ -90,7 +90,7 @@ class LayersTest {
         return offences;
     }
 
-    /// `engine/Replica`
+    /// `server/Replica`
     static String name(Path source) {
         var file = source.getFileName().toString();
         return packageOf(source, SOURCES).replace('.', '/')

@@ -49,9 +49,9 @@ class ModulePathTest {
 
     @Test
     void internalPackagesAreHidden() throws IOException {
-        assertThat(compile("public class Shop { io.minidote.engine.Replica replica; }"))
+        assertThat(compile("public class Shop { io.minidote.server.Replica replica; }"))
                 .isNotZero();
-        assertThat(output.toString()).contains("package io.minidote.engine is not visible");
+        assertThat(output.toString()).contains("package io.minidote.server is not visible");
     }
 
     private static String joined(List<Path> path) {

@@ -24,7 +24,7 @@ import java.util.function.Function;
 /// message at each break, and take half of a thin link.
 ///
 /// A link that reorders data can cause a needless repetition, but no loss.
-public final class Transit implements Arrivals {
+public final class Transit implements Inflow {
 
     /// The round trip extends a timeout by at most this number of usual intervals: it may have been
     /// measured behind a backlog.
@@ -215,7 +215,8 @@ public final class Transit implements Arrivals {
         return isRecent(peer, line(peer).data) || isArrivingInPieces(peer);
     }
 
-    public boolean isArrivingInPieces(String peer) {
+    @Override
+public boolean isArrivingInPieces(String peer) {
         return isRecent(peer, line(peer).piece);
     }
 

@@ -1,7 +1,8 @@
-/// The members of a cluster, and the rules for joining, founding and removal.
+/// The members of a cluster, as data that transactions change.
 ///
 /// Everything here decides from values alone: the package sends and stores nothing, so each rule
-/// can be tested with a few lines of history. [io.minidote.engine] carries the decisions out.
+/// can be tested with a few lines of history. The package `server.members` decides the
+/// next steps.
 ///
 /// Start reading at [io.minidote.membership.Membership].
 package io.minidote.membership;

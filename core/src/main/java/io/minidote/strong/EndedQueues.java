@@ -8,9 +8,11 @@ import io.minidote.execution.StrongWrites;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.server.data.GroupLag;
 import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
@@ -35,7 +37,7 @@ final class EndedQueues {
 
     EndedQueues(Host host, ReplicaId group) {
         this.host = host;
-        known = ExpiryFront.at(GroupTime.passed(host.head(group)).millis());
+        known = ExpiryFront.at(GroupLag.passed(host.head(group)).millis());
     }
 
     /// Adds the removals to a draft that has no calls yet.

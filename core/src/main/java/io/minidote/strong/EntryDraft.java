@@ -23,18 +23,20 @@ import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
+import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The next entry while its calls run. Each call that changes something is a transaction of the
 /// group, and sees those before it. A last transaction has the [Answers] and the [CallProgress] of
@@ -159,7 +161,7 @@ final class EntryDraft {
                         now,
                         host.toldTime().max(head.time()));
         builder.strongWrites()
-                .inGroup(host.stability().stable(), GroupTime.passed(host.head(group)));
+                .inGroup(host.stability().stable(), GroupLag.passed(host.head(group)));
         builder.conditions().holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());

@@ -1,7 +1,6 @@
 package io.minidote.strong;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
@@ -11,9 +10,6 @@ import io.minidote.budget.Shortage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.engine.context.ReplicaContext;
-import io.minidote.engine.peers.Silence;
-import io.minidote.engine.write.Writer;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.replica.Action;
@@ -21,8 +17,20 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.server.data.Contents;
+import io.minidote.server.data.ExpiredKeys;
+import io.minidote.server.data.ReplicaOutput;
+import io.minidote.server.data.Resources;
+import io.minidote.server.data.Writer;
+import io.minidote.server.exchange.Exchange;
+import io.minidote.server.knowledge.Knowledge;
+import io.minidote.server.knowledge.Known;
+import io.minidote.server.peers.Presence;
+import io.minidote.server.peers.Silence;
+import io.minidote.server.time.Time;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
+import io.minidote.watch.Watches;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -41,7 +49,16 @@ public final class Host {
 
     private static final Intent NOTHING = _ -> new Intent.Outcome.Done(Bytes.EMPTY);
 
-    private final ReplicaContext context;
+    private final ReplicaId self;
+    private final Settings settings;
+    private final Presence peers;
+    private final Time time;
+    private final Knowledge knowledge;
+    private final Contents data;
+    private final Exchange exchange;
+    private final ReplicaOutput output;
+    private final Resources resources;
+    private final Watches watches;
     private final Writer writer;
     private final Consumer<PeerMessage.Updates> committed;
     final ExpiredKeys expired;
@@ -55,79 +72,87 @@ public final class Host {
 
     /// @param committed delivers transactions of the group
     public Host(
-            ReplicaContext context,
-            Writer writer,
+            ReplicaId self, Settings settings, Presence peers, Time time, Knowledge knowledge, Contents data, Exchange exchange, ReplicaOutput output, Resources resources, Watches watches, Writer writer,
             ExpiredKeys expired,
             Consumer<PeerMessage.Updates> committed) {
-        this.context = context;
+        this.self = self;
+        this.settings = settings;
+        this.peers = peers;
+        this.time = time;
+        this.knowledge = knowledge;
+        this.data = data;
+        this.exchange = exchange;
+        this.output = output;
+        this.resources = resources;
+        this.watches = watches;
         this.writer = writer;
         this.expired = expired;
         this.committed = committed;
     }
 
     ReplicaId self() {
-        return context.self;
+        return self;
     }
 
     Settings settings() {
-        return context.settings;
+        return settings;
     }
 
     WorkingState state() {
-        return context.state;
+        return writer.basis();
     }
 
-    /// See [io.minidote.engine.peers.Roles#memberList].
+    /// See [io.minidote.server.peers.Roles#memberList].
     List<ReplicaId> members() {
-        return context.peers.memberList();
+        return peers.memberList();
     }
 
     VectorClock delivered() {
-        return context.delivered();
+        return data.delivered();
     }
 
     /// The delivered events that are on disk.
     VectorClock published() {
-        return context.published().clock();
+        return data.published().clock();
     }
 
     Head head(ReplicaId origin) {
-        return context.broadcast.head(origin);
+        return data.head(origin);
     }
 
-    Stability stability() {
-        return context.stability;
-    }
+    Known stability() { return knowledge; }
+
+/// Counts a report for the group, which sends none.
+void report(ReplicaId group, Stability.Report report) { knowledge.report(group, report, delivered()); }
 
     boolean hasTimeForCall() {
-        return context.stepLimit.admitsStrongCall();
+        return resources.stepLimit().admitsStrongCall();
     }
 
     /// A voter can't refuse an entry, so the heap of the caller stands for those of all voters.
     public boolean hasRoomFor(long bytesOfCall) {
         return bytesOfCall < LARGE_CALL
-                || state().layout().fits().test(Price.STRONG_CALL.of(0, bytesOfCall));
+                || data.fitsHeap(Price.STRONG_CALL.of(0, bytesOfCall));
     }
 
     Shortage shortage() {
-        return context.shortage;
+        return resources.shortage();
     }
 
     /// The time that waiting is measured by.
     Instant now() {
-        return context.time.steady();
+        return time.steady();
     }
 
     /// Whether the time of a number of greetings has passed since a moment.
     boolean hasLasted(Instant since, int greetings) {
-        var time = Durations.times(context.settings.limits().helloEvery(), greetings);
-        return !now().isBefore(since.plus(time));
+        return !now().isBefore(since.plus(time.greetings(greetings)));
     }
 
     /// The time of the first call of this method after the latest change of the rules.
     Instant rulesChanged() {
-        if (version != context.state.strong().version()) {
-            version = context.state.strong().version();
+        if (version != data.strong().version()) {
+            version = data.strong().version();
             rulesChanged = now();
         }
         return rulesChanged;
@@ -135,27 +160,27 @@ public final class Host {
 
     /// The time of the next transaction.
     HybridTime nextTime() {
-        return context.time.next();
+        return time.next();
     }
 
     /// The time that decides which keys have expired.
     HybridTime expiryTime() {
-        return context.time.expiry();
+        return time.expiry();
     }
 
     /// Whether a time comes from a clock that was far ahead.
-    boolean isFarAhead(HybridTime time) {
-        return time.compareTo(context.time.hybrid().horizon()) > 0;
+    boolean isFarAhead(HybridTime moment) {
+        return moment.compareTo(time.horizon()) > 0;
     }
 
     /// The time of day at a member, as far as it is known here and close to the cluster's time.
     Instant clock(ReplicaId member) {
-        return context.time.machines().at(member);
+        return time.at(member);
     }
 
     /// The latest time that other replicas may have received.
     HybridTime toldTime() {
-        return context.time.hybrid().latest();
+        return time.latest();
     }
 
     /// The intent of a command; null if this replica has no door that reads commands.
@@ -168,12 +193,12 @@ public final class Host {
 
     /// See [io.minidote.replica.Writing.Conditions#touched].
     boolean touched(List<ReadMark> marks) {
-        return context.watches.touched(marks);
+        return watches.touched(marks);
     }
 
     /// Whether a delivered event that `since` lacks may have changed an object at such a key.
     boolean hasChanged(VectorClock since, Predicate<Location> key) {
-        return context.watches.hasChanged(since, key);
+        return watches.hasChanged(since, key);
     }
 
     /// The maximum length of a frame that every member accepts.
@@ -191,7 +216,7 @@ public final class Host {
         if (!writer.evictor.admits(request, growth)) {
             return writer.evictor.refusal();
         }
-        return context.fits(bytes) ? null : new Response.NoRoom();
+        return data.fits(bytes) ? null : new Response.NoRoom();
     }
 
     /// See [Writer#mustAppendFirst].
@@ -206,49 +231,49 @@ public final class Host {
 
     /// Whether a member is this replica, or is connected and has reported recently.
     boolean reaches(ReplicaId member) {
-        return member.equals(context.self)
-                || context.peers.hasReported(member, Silence.UNREACHABLE);
+        return member.equals(self)
+                || peers.hasReported(member, Silence.UNREACHABLE);
     }
 
     /// The hub that this edge is connected to.
     Optional<ReplicaId> uplink() {
-        return context.peers.uplink();
+        return peers.uplink();
     }
 
     /// The events that another member has reported to be on its disk.
     VectorClock reported(ReplicaId member) {
-        return context.antiEntropy().reported(member);
+        return knowledge.reported(member);
     }
 
     void send(ReplicaId to, PeerMessage message) {
         if (isPeer(to)) {
-            context.send(to.name(), message);
+            output.send(to.name(), message);
         }
     }
 
     /// Sends a message once everything delivered so far is on disk.
     void sendPersisted(ReplicaId to, PeerMessage message) {
         if (isPeer(to)) {
-            context.holdSend(to.name(), message);
+            output.holdSend(to.name(), message);
         }
     }
 
     /// An earlier replica of this node may still be a voter or the leader, but has no link.
     private boolean isPeer(ReplicaId replica) {
-        return !replica.name().equals(context.self.name());
+        return !replica.name().equals(self.name());
     }
 
     /// Sends delivered transactions of the group once they are on disk. A member with routes
     /// subscribes to them instead.
     void push(ReplicaId to, List<Frame> frames) {
-        if (!context.sentBounds().mayGive(to) || context.antiEntropy().hasRoutes(to)) {
+        if (!exchange.bounds().mayGive(to) || exchange.feeds().hasRoutes(to)) {
             return;
         }
         sendPersisted(to, updates(frames));
     }
 
     void emit(Action action) {
-        context.outbox.emit(action);
+        output.emit(action);
     }
 
     private static PeerMessage.Updates updates(List<Frame> frames) {

@@ -7,14 +7,16 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.execution.Expired;
 import io.minidote.replica.Action;
+import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Makes and proposes the entries while this replica leads. One entry is in flight, and the next
 /// has all calls that have come meanwhile.
@@ -227,7 +229,7 @@ final class Leader {
         var head = host.head(quorum.group);
         var expiring = host.state().expiryIndex();
         var now = host.expiryTime().millis();
-        var passed = GroupTime.passed(head);
+        var passed = GroupLag.passed(head);
         return !head.after().with(quorum.group, head.counter()).covers(host.delivered())
                 || expiring.keys().after(passed.millis()).orElse(Long.MAX_VALUE) <= now
                 || host.stability().time().compareTo(passed) >= 0

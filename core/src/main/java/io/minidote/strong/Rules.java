@@ -6,8 +6,10 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Intent;
 import io.minidote.replica.StrongStatus;
 import io.minidote.replica.Writing;
+import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -125,9 +127,8 @@ public final class Rules {
             var head = host.head(group);
             var clock = head.after().with(group, head.counter());
             // The group may stay idle, so a time from a wrong clock must not stop the expiry.
-            var time = host.isFarAhead(head.time()) ? host.expiryTime() : GroupTime.passed(head);
-            host.stability()
-                    .report(group, new Stability.Report(clock, clock, time), host.delivered());
+            var time = host.isFarAhead(head.time()) ? host.expiryTime() : GroupLag.passed(head);
+            host.report(group, new Stability.Report(clock, clock, time));
         }
         var writers = new ArrayList<>(members);
         writers.add(group);

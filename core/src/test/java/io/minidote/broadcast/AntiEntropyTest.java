@@ -6,7 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.engine.peers.Peers;
+import io.minidote.server.peers.Peers;
 import io.minidote.membership.Membership;
 import org.junit.jupiter.api.Test;
 

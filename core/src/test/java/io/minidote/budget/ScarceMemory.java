@@ -1,6 +1,6 @@
 package io.minidote.budget;
 
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 

@@ -6,9 +6,9 @@ import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.engine.context.RemovalDecision;
-import io.minidote.engine.peers.NoArrivals;
-import io.minidote.engine.peers.Peers;
+import io.minidote.server.members.RemovalDecision;
+import io.minidote.server.peers.NoInflow;
+import io.minidote.server.peers.Peers;
 import io.minidote.transaction.Transaction;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +40,7 @@ class ExcusedMemberTest {
                             Role.HUB,
                             ExchangeLimits.DEFAULT,
                             () -> Membership.NONE,
-                            NoArrivals.INSTANCE));
+                            NoInflow.INSTANCE));
 
     @Test
     void itReportsOnceIfTheForgettingDoesNotEnd() {

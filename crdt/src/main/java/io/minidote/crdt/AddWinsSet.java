@@ -18,7 +18,7 @@ import io.minidote.crdt.entries.BulkEntries;
 import io.minidote.crdt.entries.BulkForm;
 import io.minidote.crdt.entries.BulkList;
 import io.minidote.crdt.entries.EntryImage;
-import io.minidote.crdt.entries.Members;
+import io.minidote.crdt.entries.SetMembers;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 public final class AddWinsSet
         implements Crdt<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> {
 
-    public static final AddWinsSet EMPTY = new AddWinsSet(Members.EMPTY);
+    public static final AddWinsSet EMPTY = new AddWinsSet(SetMembers.EMPTY);
 
     public static final DataType<AddWinsSet, Operation, Operation> TYPE = new Type();
 
@@ -66,14 +66,14 @@ public final class AddWinsSet
         record Reset() implements Operation {}
     }
 
-    private final Members members;
+    private final SetMembers members;
 
-    private AddWinsSet(Members members) {
+    private AddWinsSet(SetMembers members) {
         this.members = members;
     }
 
     /// The elements, each with the dots that speak for it.
-    public Members members() {
+    public SetMembers members() {
         return members;
     }
 
@@ -310,12 +310,12 @@ public final class AddWinsSet
 
         @Override
         public AddWinsSet readImage(ImageReader image) {
-            return new AddWinsSet(Members.readImage(image));
+            return new AddWinsSet(SetMembers.readImage(image));
         }
 
         @Override
         public AddWinsSet readState(CausalReader in) {
-            return new AddWinsSet(Members.read(in));
+            return new AddWinsSet(SetMembers.read(in));
         }
 
         @Override
@@ -325,7 +325,7 @@ public final class AddWinsSet
 
         @Override
         public AddWinsSet readKept(CausalReader in) {
-            return new AddWinsSet(Members.readKept(in));
+            return new AddWinsSet(SetMembers.readKept(in));
         }
 
         @Override

@@ -2,7 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.membership.Upgrade;
 import io.minidote.runtime.Incarnation;
 import io.minidote.storage.DataDirectory;

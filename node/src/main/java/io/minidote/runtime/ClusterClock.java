@@ -29,7 +29,7 @@ final class ClusterClock {
         return new Input.Tick(steady.instant(), clock);
     }
 
-    /// Takes [io.minidote.engine.Replica#dayAheadOfTimer] after a step.
+    /// Takes [io.minidote.server.Replica#dayAheadOfTimer] after a step.
     void follow(Duration aheadOfSteady) {
         ahead = aheadOfSteady;
     }

@@ -3,8 +3,8 @@ package io.minidote.runtime;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.clock.VectorClock;
-import io.minidote.life.Obstacle;
-import io.minidote.life.Permits;
+import io.minidote.server.life.Obstacle;
+import io.minidote.server.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Failover;

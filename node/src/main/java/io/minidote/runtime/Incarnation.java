@@ -2,7 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.SavedCodec;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;

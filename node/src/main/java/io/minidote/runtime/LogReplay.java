@@ -6,7 +6,7 @@ import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.StablePoint;

@@ -6,7 +6,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.races.Interleavings;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;

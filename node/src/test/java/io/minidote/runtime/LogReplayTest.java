@@ -14,7 +14,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;

@@ -56,7 +56,7 @@ public final class BulkEntries {
     }
 
     /// The members of a set. They share its tree.
-    public static BulkEntries of(Members members) {
+    public static BulkEntries of(SetMembers members) {
         return new BulkEntries(BulkForm.MEMBERS, members.names());
     }
 

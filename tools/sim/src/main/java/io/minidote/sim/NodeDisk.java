@@ -15,7 +15,7 @@ import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.execution.InPlaceMerge;
 import io.minidote.execution.MergeRefused;
-import io.minidote.life.NodeLife;
+import io.minidote.server.life.NodeLife;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;

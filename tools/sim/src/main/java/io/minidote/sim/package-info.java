@@ -1,4 +1,4 @@
-/// A cluster in one thread from one seed. The core ([io.minidote.engine.Replica]) and the storage
+/// A cluster in one thread from one seed. The core ([io.minidote.server.Replica]) and the storage
 /// ([io.minidote.storage]) are real; network, disks, clocks and clients are simulated, with faults.
 ///
 /// ```

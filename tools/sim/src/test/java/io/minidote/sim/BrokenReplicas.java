@@ -3,8 +3,8 @@ package io.minidote.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Frame;
-import io.minidote.life.Permits;
 import io.minidote.membership.Release;
+import io.minidote.server.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;

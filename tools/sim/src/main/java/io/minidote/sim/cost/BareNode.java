@@ -7,7 +7,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;

@@ -9,7 +9,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
-import io.minidote.engine.Replica;
+import io.minidote.server.Replica;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;

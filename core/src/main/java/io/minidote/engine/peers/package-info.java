@@ -1,8 +1,0 @@
-/// Who is there: one table with the connection, role, phase, pace and last contact of each peer.
-///
-/// Start reading at [Peers]. Rules read it through [Roles] and [Presence], and [Silence] has all
-/// their time limits.
-@NullMarked
-package io.minidote.engine.peers;
-
-import org.jspecify.annotations.NullMarked;

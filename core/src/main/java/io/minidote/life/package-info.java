@@ -1,4 +1,0 @@
-/// The life of a node: its stages, the work that each permits, its endings and its starts.
-///
-/// Start reading at [io.minidote.life.Life], and at the table in [io.minidote.life.Work].
-package io.minidote.life;

@@ -1,0 +1,101 @@
+package io.minidote.server.data;
+
+import io.minidote.base.Capability;
+import io.minidote.broadcast.CausalBroadcast;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.membership.RunHistory;
+import io.minidote.membership.RunRecords;
+import io.minidote.replica.Settings;
+import io.minidote.server.knowledge.Known;
+import io.minidote.transaction.Transaction;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The runs of each origin, as far as its transactions are taken in here.
+///
+/// A run is one process, and a process has one history. So two replicas have the same events of an
+/// origin up to a counter if that event belongs to the same run at both.
+public final class OriginRuns implements CausalBroadcast.History<Transaction> {
+
+    private final Settings settings;
+    private final Known knowledge;
+    private final Data data;
+    private final Map<ReplicaId, RunHistory> cache = new HashMap<>(); // never iterated
+
+    OriginRuns(Settings settings, Known knowledge, Data data) {
+        this.settings = settings;
+        this.knowledge = knowledge;
+        this.data = data;
+    }
+
+    /// The [mark][RunHistory#markAt] of the run of an event.
+    public int markAt(ReplicaId origin, long counter) {
+        return counter > data.broadcast.tail(origin).counter()
+                ? PeerMessage.NO_RUN
+                : of(origin).markAt(counter);
+    }
+
+    /// Whether an event that is taken in here is known to belong to another run than `mark`.
+    public boolean contradicts(ReplicaId origin, long counter, int mark) {
+        return RunHistory.differ(mark, markAt(origin, counter));
+    }
+
+    public RunHistory of(ReplicaId origin) {
+        var runs = cache.get(origin);
+        if (runs == null) {
+            runs = read(origin);
+            if (data.broadcast.tail(origin).counter() > 0) { // a peer can invent origins
+                cache.put(origin, runs);
+            }
+        }
+        return runs;
+    }
+
+    private RunHistory read(ReplicaId origin) {
+        var runs =
+                new RunRecords(data.get(RunRecords.key(origin)))
+                        .with(RunHistory.read(data.get(RunHistory.key(origin)).value()));
+        for (var waiting : data.broadcast.waitingOf(origin)) {
+            runs = announced(waiting).map(runs::and).orElse(runs);
+        }
+        return runs;
+    }
+
+    /// A committed entry of strong keys can't be refused: no member could continue its group.
+    @Override
+    public VectorClock mustHaveSeen(ReplicaId origin) {
+        return data.strong().origins().contains(origin)
+                        || !Capability.CHAINED_BATCHES.isIn(settings.release().level())
+                ? VectorClock.EMPTY
+                : knowledge.stable();
+    }
+
+    @Override
+    public void taken(Tagged<Transaction> tagged) {
+        if (!cache.isEmpty() && announced(tagged).isPresent()) {
+            moved(tagged.first().replica());
+        }
+    }
+
+    @Override
+    public void moved(ReplicaId origin) {
+        cache.remove(origin);
+    }
+
+    private static Optional<RunHistory> announced(Tagged<Transaction> tagged) {
+        var effects = tagged.payload().effects();
+        return tagged.dots() <= 2
+                        && !effects.isEmpty()
+                        && effects.getFirst().effect()
+                                instanceof LastWriterWinsRegister.Operation.Assign assign
+                        && RunHistory.isKey(effects.getFirst().key(), tagged.first().replica())
+                ? Optional.of(RunHistory.read(assign.value()))
+                : Optional.empty();
+    }
+}

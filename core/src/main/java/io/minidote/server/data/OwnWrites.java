@@ -1,0 +1,73 @@
+package io.minidote.server.data;
+
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.membership.Upgrade;
+import io.minidote.transaction.Transaction;
+import java.util.Optional;
+
+/// Tracks the events that contain the writes of this node's clients, under any of its replicas. A
+/// view that covers them shows each write that the node has acknowledged.
+public final class OwnWrites {
+
+    private final ReplicaId self;
+
+    /// The last own event that may have changed data of clients. Announcements don't.
+    private long last;
+
+    /// The archived writes that are not reissued yet; empty if no clock can name them.
+    private Optional<VectorClock> archived = Optional.of(VectorClock.EMPTY);
+
+    /// The words for what their reissue waits for.
+    private Optional<String> obstacle = Optional.empty();
+
+    /// @param saved the clock of the snapshot; each own event in it may be a write
+    public OwnWrites(ReplicaId self, VectorClock saved) {
+        this.self = self;
+        last = saved.get(self);
+    }
+
+    /// Notes a transaction of this replica.
+    public void issued(Tagged<Transaction> tagged) {
+        var effects = tagged.payload().effects();
+        if (tagged.payload() instanceof Transaction.Assembled
+                || !effects.isEmpty() && !Upgrade.isAnnouncement(effects.getFirst().key())) {
+            last = tagged.first().counter() + tagged.dots() - 1;
+        }
+    }
+
+    public Optional<VectorClock> archived() {
+        return archived;
+    }
+
+    public void archived(Optional<VectorClock> writes) {
+        archived = writes;
+    }
+
+    public Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    public void obstacle(Optional<String> why) {
+        obstacle = why;
+    }
+
+    /// All writes of the node; empty if no clock can name them.
+    ///
+    /// @param delivered the clock of this replica
+    public Optional<VectorClock> all(VectorClock delivered) {
+        return archived.map(ofNode(delivered, self.name()).cutTo(self, last)::join);
+    }
+
+    /// The entries of `clock` for the replicas of one node.
+    public static VectorClock ofNode(VectorClock clock, String node) {
+        var entries = VectorClock.EMPTY;
+        for (var origin : clock.replicas()) {
+            if (origin.name().equals(node)) {
+                entries = entries.with(origin, clock.get(origin));
+            }
+        }
+        return entries;
+    }
+}

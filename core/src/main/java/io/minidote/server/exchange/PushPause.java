@@ -1,0 +1,33 @@
+package io.minidote.server.exchange;
+
+import io.minidote.server.data.Contents;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/// The pause between two pushes of own transactions to the peers.
+///
+/// The transactions of a pause leave in one message. Each message costs the sender and the receiver
+/// system calls and a wake-up.
+public final class PushPause {
+
+    /// With this number of bytes, a larger message saves little.
+    public static final int ENOUGH_BYTES = 32 << 10;
+
+    private Duration length = Duration.ZERO;
+    private Instant latestPush = Instant.MIN;
+
+    public void setLength(Duration length) {
+        this.length = length;
+    }
+
+    public boolean isOver(Instant now, Contents data) {
+        return length.isZero()
+                || !now.isBefore(latestPush.plus(length))
+                || data.sendableBytes() >= ENOUGH_BYTES;
+    }
+
+    public void pushed(Instant now) {
+        latestPush = now;
+    }
+}

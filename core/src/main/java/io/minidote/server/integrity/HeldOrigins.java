@@ -1,0 +1,93 @@
+package io.minidote.server.integrity;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Invariant;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Faults;
+import io.minidote.server.data.Contents;
+import io.minidote.server.data.Inbox;
+import io.minidote.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The origins whose next update can't be decoded or applied.
+///
+/// Such an update is never skipped: replicas would differ. It stays undelivered, so causal delivery
+/// holds back all that depends on it. The hold ends when the update has arrived in another way, or
+/// when its origin is retired.
+public final class HeldOrigins {
+
+    /// A faulty peer can invent any number of origins.
+    private static final int MOST_MALFORMED = 64;
+
+    private final Contents data;
+    private final Inbox inbox;
+
+    /// Each further copy of these is decoded again: a relay may have damaged the last one.
+    private final Map<ReplicaId, Faults.Held> malformed = new TreeMap<>();
+
+    /// These are refused, because each attempt costs a recovery.
+    private final Map<ReplicaId, Faults.Held> failed = new TreeMap<>();
+
+    private @Nullable Bytes poisoned;
+
+    public HeldOrigins(Contents data, Inbox inbox) {
+        this.data = data;
+        this.inbox = inbox;
+    }
+
+    /// The broadcast has just refused a frame of this origin as malformed.
+    public void malformed(ReplicaId origin) {
+        if (malformed.size() < MOST_MALFORMED) {
+            var next = new Dot(origin, inbox.tail(origin).counter() + 1);
+            malformed.put(
+                    origin,
+                    new Faults.Held(next, "can't be decoded: " + inbox.malformed()));
+        }
+    }
+
+    void hold(Faults.Held held) {
+        failed.put(held.update().replica(), held);
+    }
+
+    boolean admits(Tagged<Transaction> tagged) {
+        var held = failed.get(tagged.first().replica());
+        return held == null || !held.update().equals(tagged.first());
+    }
+
+    public boolean contains(ReplicaId origin) {
+        return all().stream().anyMatch(held -> held.update().replica().equals(origin));
+    }
+
+    void poison(Bytes key) {
+        poisoned = key;
+    }
+
+    /// Throws if a test has poisoned a key of the transaction.
+    public void checkPoison(Tagged<Transaction> tagged) {
+        if (poisoned != null) {
+            for (var effect : tagged.payload().effects()) {
+                Invariant.check(
+                        !effect.key().key().equals(poisoned), "a test has poisoned %s", poisoned);
+            }
+        }
+    }
+
+    List<Faults.Held> all() {
+        malformed.values().removeIf(this::isOver);
+        failed.values().removeIf(this::isOver);
+        var all = new TreeMap<>(malformed);
+        all.putAll(failed);
+        return List.copyOf(all.values());
+    }
+
+    private boolean isOver(Faults.Held held) {
+        return data.taken().contains(held.update())
+                || data.membership().retired().containsKey(held.update().replica());
+    }
+}

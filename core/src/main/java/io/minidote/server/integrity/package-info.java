@@ -1,0 +1,8 @@
+/// The defences against copied disks, false histories and faulty members, and the comparison of the
+/// members' data.
+///
+/// Start reading at [IdentityCheck] for this replica, and at [FaultHandler] for its peers.
+@NullMarked
+package io.minidote.server.integrity;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,261 @@
+package io.minidote.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.server.Cluster.Machine;
+import io.minidote.replica.Action;
+import io.minidote.replica.Faults;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The receivers of updates that were made on an earlier copy of a disk.
+class FalseHistoriesTest extends EdgeScenario {
+
+    private void start(Machine machine) {
+        machine.atStart = List.of(new Input.CheckIdentity(Duration.ofSeconds(3)));
+        links.restart(machine);
+    }
+
+    /// Copies the disk, and returns the action that restores it.
+    private Runnable image(Machine machine) {
+        start(machine);
+        pass(5_000);
+        var log = List.copyOf(machine.log);
+        return () -> {
+            machine.log.clear();
+            machine.log.addAll(log);
+            machine.synced = machine.logFrom + log.size();
+            machine.reports = new TreeMap<>();
+            start(machine);
+        };
+    }
+
+    private static void write(Machine at, String prefix, int count) {
+        for (var i = 0; i < count; i++) {
+            assertThat(at.update(add(prefix + i))).isInstanceOf(Response.Updated.class);
+        }
+    }
+
+    private static List<String> elements(Machine at) {
+        return at.view.read(SET).value().stream().map(Bytes::text).toList();
+    }
+
+    private static Faults faults(Machine at) {
+        return at.replica.status().faults();
+    }
+
+    private void lose(Predicate<Cluster.Message> isLost) {
+        var usual = cluster.fate;
+        cluster.fate = message -> isLost.test(message) ? List.of() : usual.apply(message);
+    }
+
+    /// Leaves only the messages that carry data or report it.
+    private void loseComparisons() {
+        lose(it -> it.content().getClass().getSimpleName().matches("RunsKnown|LastRuns"));
+    }
+
+    /// The hub b is restored behind stable updates, writes while it is cut off, and admits d.
+    private Machine admitThroughACopy() {
+        var restore = image(b);
+        write(a, "stable", 3);
+        pass(5_000);
+        cluster.isolate("b");
+        restore.run();
+        pass(4_000);
+        write(b, "copy", 1);
+        cluster.wipe("d", 9);
+        cluster.cut("a", "d");
+        cluster.cut("c", "d");
+        cluster.introduce("b", "d");
+        pass(5_000);
+        var d = cluster.machine("d");
+        assertThat(elements(d)).containsExactly("copy0");
+        return d;
+    }
+
+    @Test
+    void aCopyAndTheNodeThatItAdmittedStartOver() {
+        var d = admitThroughACopy();
+        var common = a.view.clock().get(b.id);
+        cluster.cut.clear();
+        cluster.introduce("a", "b", "c", "d");
+        pass(15_000);
+
+        assertThat(elements(a)).containsExactly("stable0", "stable1", "stable2");
+        assertThat(d.startOver).isTrue();
+        assertThat(actions(b, Action.StartOver.class))
+                .extracting(Action.StartOver::common)
+                .containsExactly(OptionalLong.of(common));
+        assertThat(a.startOver || c.startOver || x.startOver).isFalse();
+    }
+
+    @Test
+    void anUpdateThatLacksStableOnesHoldsItsOrigin() {
+        admitThroughACopy();
+        cluster.heal("a", "d");
+        cluster.introduce("a", "d");
+        pass(15_000);
+
+        assertThat(elements(a)).doesNotContain("copy0");
+        assertThat(faults(a).held()).extracting(it -> it.update().replica()).containsExactly(b.id);
+        assertThat(a.notes).anyMatch(note -> note.contains("restored or copied disk"));
+    }
+
+    @Test
+    void aStateBringsNoUpdateThatLacksStableOnes() {
+        var d = admitThroughACopy();
+        d.prune();
+        cluster.heal("a", "d");
+        cluster.introduce("a", "d");
+        pass(15_000);
+
+        assertThat(a.replica.status().states().fetched()).isPositive();
+        assertThat(elements(a)).doesNotContain("copy0");
+        assertThat(faults(a).forks()).extracting(Faults.Fork::peer).containsExactly(d.id);
+    }
+
+    /// The hub b is restored behind own updates that are not stable, and writes.
+    private void reuseDots(int original, int copy) {
+        var restore = image(b);
+        links.disconnect("x");
+        write(b, "original", original);
+        pass(1_000);
+        cluster.isolate("b");
+        restore.run();
+        pass(4_000);
+        write(b, "copy", copy);
+        pass(100);
+    }
+
+    @Test
+    void noReusedDotIsAppliedIfTheComparisonNeverArrives() {
+        reuseDots(3, 9);
+        loseComparisons();
+        cluster.cut.clear();
+        pass(30_000);
+
+        assertThat(elements(a)).containsExactly("original0", "original1", "original2");
+    }
+
+    /// The hub a has the updates of b's original, and c has those of its copy.
+    private void reachDifferentMembers(int original, int copy) {
+        var restore = image(b);
+        links.disconnect("x");
+        cluster.isolate("c");
+        write(b, "original", original);
+        pass(1_000);
+        cluster.cut("a", "b");
+        cluster.heal("b", "c");
+        restore.run();
+        pass(4_000);
+        write(b, "copy", copy);
+        pass(1_000);
+        assertThat(elements(c)).hasSize(copy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRelayContinuesNoOtherRun(boolean byState) {
+        reachDifferentMembers(3, 9);
+        if (byState) {
+            c.prune();
+        }
+        loseComparisons();
+        cluster.heal("a", "c");
+        pass(15_000);
+
+        assertThat(elements(a)).containsExactly("original0", "original1", "original2");
+        assertThat(faults(a).forks()).extracting(Faults.Fork::peer).containsExactly(c.id);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 9})
+    void twoHubsWithTwoHistoriesExchangeNothingUntilOneIsRebuilt(int copy) {
+        reachDifferentMembers(4, copy);
+        write(a, "a", 1);
+        write(c, "c", 1);
+        pass(100);
+        cluster.cut.clear();
+        cluster.introduce("a", "b", "c");
+        pass(15_000);
+
+        assertThat(elements(a)).hasSize(5).noneMatch(it -> it.startsWith("c"));
+        assertThat(elements(c)).hasSize(copy + 1).allMatch(it -> it.startsWith("c"));
+        assertThat(a.startOver || c.startOver).isFalse();
+        assertThat(faults(c).forks()).extracting(Faults.Fork::peer).contains(a.id);
+
+        assertThat(c.ask(id -> new Input.Rebuild(id, cluster.now.plusSeconds(5))))
+                .isEqualTo(new Response.Left());
+        assertThat(c.startOver).isTrue();
+        cluster.wipe("c", 9);
+        pass(15_000);
+        assertThat(b.startOver).isTrue();
+        cluster.wipe("b", 10);
+        links.connect("x", "a");
+        pass(30_000);
+        assertThat(elements(cluster.machine("c"))).isEqualTo(elements(a));
+        assertThat(faults(a).forks()).isEmpty();
+        assertThat(faults(a).held()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 9})
+    void theNeighbourOfARestoredEdgeStartsOver(int copy) {
+        var first = links.add("s1", "shop", "a");
+        var second = links.add("s2", "shop", "a");
+        var restore = image(first);
+        links.disconnect("s2");
+        cluster.cut("s1", "s2");
+        write(first, "original", 4);
+        pass(1_000);
+        links.disconnect("s1");
+        cluster.heal("s1", "s2");
+        restore.run();
+        pass(4_000);
+        write(first, "copy", copy);
+        pass(3_000);
+        write(second, "neighbour", 1);
+        assertThat(elements(second)).hasSize(copy + 1);
+
+        links.connect("s2", "a");
+        pass(10_000);
+        assertThat(elements(a)).hasSize(4).allMatch(it -> it.startsWith("original"));
+        assertThat(second.startOver).isTrue();
+        assertThat(a.startOver).isFalse();
+    }
+
+    @Test
+    void aCopyFromTheTimeBeforeTheFirstJoinIsNoticed() {
+        var single = new Cluster("a");
+        single.settle();
+        var hub = single.machine("a");
+        var log = List.copyOf(hub.log);
+        write(hub, "original", 9);
+        single.wipe("b", 9);
+        single.introduce("a", "b");
+        single.settle();
+        var common = log.getLast().last();
+        single.cut("a", "b");
+        hub.log.clear();
+        hub.log.addAll(log);
+        hub.synced = log.size();
+        hub.atStart = List.of(new Input.CheckIdentity(Duration.ofSeconds(3)));
+        hub.restart();
+        write(hub, "copy", 1);
+
+        single.cut.clear();
+        single.settle();
+        assertThat(actions(hub, Action.StartOver.class))
+                .extracting(Action.StartOver::common)
+                .containsExactly(OptionalLong.of(common));
+    }
+}
