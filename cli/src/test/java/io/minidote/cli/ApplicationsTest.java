@@ -3,12 +3,10 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.local.FreePorts;
-import io.minidote.local.LocalCluster;
+import io.minidote.local.NodePlace;
 import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
-import io.minidote.local.NodePlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.client.ExitCode;
-import io.minidote.local.FreePorts;
-import io.minidote.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -111,7 +108,9 @@ class ClusterTest {
         var port = Integer.toString(cluster.port(0, 1));
         var said = Said.by("status", "--at", port);
         assertThat(said.exitCode()).isEqualTo(0);
-        assertThat(said.out()).startsWith("s1-b#").contains(" serves; cluster ", "\ns1-a#", "\ns1-c#");
+        assertThat(said.out())
+                .startsWith("s1-b#")
+                .contains(" serves; cluster ", "\ns1-a#", "\ns1-c#");
         var json = JsonMapper.shared().readTree(Said.by("status", "--json", "--at", port).out());
         assertThat(json.get("replica").stringValue()).startsWith("s1-b#");
         var members = Said.by("members", "--at", port);

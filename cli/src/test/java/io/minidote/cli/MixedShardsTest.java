@@ -1,6 +1,5 @@
 package io.minidote.cli;
 
-import org.junit.jupiter.api.Test;
 import static io.minidote.cli.ShardedSearchTest.call;
 import static io.minidote.cli.ShardedSearchTest.createAtOneShard;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A shard of the last release works beside an upgraded one.

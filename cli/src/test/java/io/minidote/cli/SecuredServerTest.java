@@ -12,7 +12,6 @@ import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.ClusterCertificate;
-import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;

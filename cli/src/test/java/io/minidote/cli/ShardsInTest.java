@@ -8,7 +8,6 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
 import io.minidote.local.PortBlock;
-import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -131,9 +129,7 @@ final class ShardsInTest implements AutoCloseable {
     void start(int shard, int site, Map<String, String> changed) throws IOException {
         var all = settings(shard, site);
         all.putAll(changed);
-        running.put(
-                name(shard, site),
-                Server.open(NodeInTest.configuration(folder, all)));
+        running.put(name(shard, site), Server.open(NodeInTest.configuration(folder, all)));
     }
 
     void stop(int shard, int site) {

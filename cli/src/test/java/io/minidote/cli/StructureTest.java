@@ -40,14 +40,29 @@ class StructureTest {
 
     private static final Pattern IN_SERVER = Pattern.compile("(server|strong)/.*");
 
-/// The owner of each part, and the other packages that may change it. The rest only reads its
-/// interface. The classes in `server` itself assemble the parts, and route to them.
-private static final Map<String, Set<String>> CHANGED_BY = Map.of("server/life/Life", Set.of("duties", "failover", "intake", "integrity", "members"), "server/peers/Peers", Set.of("failover", "members", "reports"), "server/time/Time", Set.of("data", "duties", "reports", "strong"), "server/knowledge/Knowledge", Set.of("data", "reports", "strong"), "server/data/Data", Set.of("clients"), "server/exchange/Exchange", Set.of("failover", "intake", "integrity", "members", "reports", "strong"), "server/members/Members", Set.of());
+    /// The owner of each part, and the other packages that may change it. The rest only reads its
+    /// interface. The classes in `server` itself assemble the parts, and route to them.
+    private static final Map<String, Set<String>> CHANGED_BY =
+            Map.of(
+                    "server/life/Life",
+                    Set.of("duties", "failover", "intake", "integrity", "members"),
+                    "server/peers/Peers",
+                    Set.of("failover", "members", "reports"),
+                    "server/time/Time",
+                    Set.of("data", "duties", "reports", "strong"),
+                    "server/knowledge/Knowledge",
+                    Set.of("data", "reports", "strong"),
+                    "server/data/Data",
+                    Set.of("clients"),
+                    "server/exchange/Exchange",
+                    Set.of("failover", "intake", "integrity", "members", "reports", "strong"),
+                    "server/members/Members",
+                    Set.of());
 
-/// A class with more owners than this is a context that could be handed to everyone.
-private static final int MOST_OWNERS = 4;
+    /// A class with more owners than this is a context that could be handed to everyone.
+    private static final int MOST_OWNERS = 4;
 
-private static final Pattern CLASS = Pattern.compile("io/minidote/([a-z/]+/[A-Z]\\w*)");
+    private static final Pattern CLASS = Pattern.compile("io/minidote/([a-z/]+/[A-Z]\\w*)");
 
     /// A circle is a set of classes that all depend on each other. None of them can be read first.
     @Test
@@ -58,42 +73,50 @@ private static final Pattern CLASS = Pattern.compile("io/minidote/([a-z/]+/[A-Z]
                 .allSatisfy(circle -> assertThat(circle).hasSizeLessThanOrEqualTo(LARGEST_CIRCLE));
     }
 
+    @Test
+    void aPartThatKnowsItsReplicaMakesALargeCircle() throws IOException {
+        var uses = uses(IN_SERVER);
+        uses.get("server/data/Data").add("server/Replica");
+        assertThat(circles(uses)).anyMatch(circle -> circle.size() > LARGEST_CIRCLE);
+    }
 
     @Test
-void aPartThatKnowsItsReplicaMakesALargeCircle() throws IOException {
-var uses = uses(IN_SERVER);
-uses.get("server/data/Data").add("server/Replica");
-assertThat(circles(uses)).anyMatch(circle -> circle.size() > LARGEST_CIRCLE); }
+    void onlyThePackagesThatChangeAPartNameItsOwner() throws IOException {
+        var uses = uses(IN_SERVER);
+        assertThat(uses).containsKeys(CHANGED_BY.keySet().toArray(String[]::new));
+        assertThat(intruders(uses)).isEmpty();
+    }
 
-@Test
-void onlyThePackagesThatChangeAPartNameItsOwner() throws IOException {
-var uses = uses(IN_SERVER);
-assertThat(uses).containsKeys(CHANGED_BY.keySet().toArray(String[]::new));
-assertThat(intruders(uses)).isEmpty(); }
+    @Test
+    void aReaderThatTakesTheOwnerIsNoticed() throws IOException {
+        var uses = uses(IN_SERVER);
+        uses.get("server/failover/Drains").add("server/data/Data");
+        assertThat(intruders(uses))
+                .containsExactly("server/failover/Drains names server/data/Data");
+    }
 
-@Test
-void aReaderThatTakesTheOwnerIsNoticed() throws IOException {
-var uses = uses(IN_SERVER);
-uses.get("server/failover/Drains").add("server/data/Data");
-assertThat(intruders(uses)).containsExactly("server/failover/Drains names server/data/Data"); }
+    @Test
+    void noPartNamesMostOfTheOthers() throws IOException {
+        assertThat(contexts(uses(IN_SERVER))).isEmpty();
+    }
 
-@Test
-void noPartNamesMostOfTheOthers() throws IOException {
-assertThat(contexts(uses(IN_SERVER))).isEmpty(); }
+    @Test
+    void aSharedContextIsNoticed() throws IOException {
+        var uses = uses(IN_SERVER);
+        uses.put("server/data/Context", CHANGED_BY.keySet());
+        assertThat(contexts(uses)).containsExactly("server/data/Context");
+    }
 
-@Test
-void aSharedContextIsNoticed() throws IOException {
-var uses = uses(IN_SERVER);
-uses.put("server/data/Context", CHANGED_BY.keySet());
-assertThat(contexts(uses)).containsExactly("server/data/Context"); }
+    @Test
+    void thePartsHaveNoPublicFields() throws IOException {
+        for (var owner : CHANGED_BY.keySet()) {
+            assertThat(publicFields(owner)).as(owner).isEmpty();
+        }
+        assertThat(publicFields("server/life/Leave")).as("a class that has some").isNotEmpty();
+    }
 
-@Test
-void thePartsHaveNoPublicFields() throws IOException {
-for (var owner : CHANGED_BY.keySet()) { assertThat(publicFields(owner)).as(owner).isEmpty(); }
-assertThat(publicFields("server/life/Leave")).as("a class that has some").isNotEmpty(); }
-
-@Test
-void packagesAreSmall() throws IOException {
+    @Test
+    void packagesAreSmall() throws IOException {
         LayersTest.sources().stream()
                 .collect(groupingBy(Path::getParent, counting()))
                 .forEach((folder, files) ->
@@ -126,23 +149,47 @@ void packagesAreSmall() throws IOException {
     }
 
     private static List<String> intruders(Map<String, Set<String>> uses) {
-var found = new ArrayList<String>();
-uses.forEach((user, used) -> CHANGED_BY.forEach((owner, changers) -> {
-var from = folderOf(user);
-if (used.contains(owner) && !from.equals("server") && !from.equals(folderOf(owner)) && !changers.contains(from)) { found.add(user + " names " + owner); } }));
-return found; }
+        var found = new ArrayList<String>();
+        uses.forEach((user, used) ->
+                CHANGED_BY.forEach((owner, changers) -> {
+                    var from = folderOf(user);
+                    if (used.contains(owner)
+                            && !from.equals("server")
+                            && !from.equals(folderOf(owner))
+                            && !changers.contains(from)) {
+                        found.add(user + " names " + owner);
+                    }
+                }));
+        return found;
+    }
 
-/// The last name of its package.
-private static String folderOf(String name) { return Path.of(name).getParent().getFileName().toString(); }
+    /// The last name of its package.
+    private static String folderOf(String name) {
+        return Path.of(name).getParent().getFileName().toString();
+    }
 
-private static List<String> contexts(Map<String, Set<String>> uses) {
-return uses.keySet().stream().filter(user -> !folderOf(user).equals("server")).filter(user -> uses.get(user).stream().filter(CHANGED_BY::containsKey).count() > MOST_OWNERS).toList(); }
+    private static List<String> contexts(Map<String, Set<String>> uses) {
+        return uses.keySet().stream()
+                .filter(user -> !folderOf(user).equals("server"))
+                .filter(user ->
+                        uses.get(user).stream().filter(CHANGED_BY::containsKey).count()
+                                > MOST_OWNERS)
+                .toList();
+    }
 
-private static List<String> publicFields(String name) throws IOException {
-var compiled = LayersTest.classes().stream().filter(file -> file.endsWith(name + ".class")).findFirst().orElseThrow();
-return ClassFile.of().parse(compiled).fields().stream().filter(field -> field.flags().has(AccessFlag.PUBLIC)).map(field -> field.fieldName().stringValue()).toList(); }
+    private static List<String> publicFields(String name) throws IOException {
+        var compiled =
+                LayersTest.classes().stream()
+                        .filter(file -> file.endsWith(name + ".class"))
+                        .findFirst()
+                        .orElseThrow();
+        return ClassFile.of().parse(compiled).fields().stream()
+                .filter(field -> field.flags().has(AccessFlag.PUBLIC))
+                .map(field -> field.fieldName().stringValue())
+                .toList();
+    }
 
-/// The classes that each class names. A nested class counts as its outer one.
+    /// The classes that each class names. A nested class counts as its outer one.
     private static Map<String, Set<String>> uses(Pattern wanted) throws IOException {
         var uses = new TreeMap<String, Set<String>>();
         for (var compiled : LayersTest.classes()) {

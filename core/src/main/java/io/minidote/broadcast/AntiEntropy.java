@@ -3,8 +3,6 @@ package io.minidote.broadcast;
 import io.minidote.base.Invariant;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Anti-entropy: sends each peer what it lacks, and requests what this replica lacks.
 ///

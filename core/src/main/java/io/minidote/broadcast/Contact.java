@@ -1,10 +1,9 @@
 package io.minidote.broadcast;
 
 import io.minidote.clock.ReplicaId;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /// One peer, as the broadcast layer sees it. The server's table of peers owns these facts, and the
 /// answers follow that table.

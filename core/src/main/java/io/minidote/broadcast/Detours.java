@@ -2,7 +2,6 @@ package io.minidote.broadcast;
 
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

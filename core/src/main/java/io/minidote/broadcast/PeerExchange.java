@@ -2,7 +2,6 @@ package io.minidote.broadcast;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.minidote.broadcast;
 
 import io.minidote.base.Durations;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -216,7 +215,7 @@ public final class Transit implements Inflow {
     }
 
     @Override
-public boolean isArrivingInPieces(String peer) {
+    public boolean isArrivingInPieces(String peer) {
         return isRecent(peer, line(peer).piece);
     }
 

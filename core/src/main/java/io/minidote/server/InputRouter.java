@@ -31,7 +31,6 @@ import io.minidote.server.reports.PeerReports;
 import io.minidote.server.time.Time;
 import io.minidote.strong.StrongHandler;
 import io.minidote.watch.Watches;
-
 import java.time.Duration;
 
 /// Hands each input of a replica to its handler, and each tick to all that wait for a time.
@@ -69,7 +68,38 @@ final class InputRouter {
     private final StatusSources statusSources;
     private final PushPause pushPause;
 
-    InputRouter(Peers peers, Time time, Knowledge knowledge, Data data, Exchange exchange, Members members, Resources resources, Watches watches, IdentityCheck identityCheck, ReplicaOutput output, WriteCopies copies, Writer writer, KeyPrefetch prefetch, ExpiryCollector expiryCollector, RightsHandler rightsHandler, TimeHandler timeHandler, FaultHandler faultHandler, IdentityHandler identityHandler, RunAnnouncement runAnnouncement, RunCleanup runCleanup, ComparisonHandler comparisonHandler, StrongHandler strongHandler, FailoverHandler failover, ClientRequests clientRequests, AcceptedRequests accepted, Acknowledgements acknowledgements, PeerReports peerReports, MergeHandler mergeHandler, MessageRouter messages, StatusSources statusSources, PushPause pushPause) {
+    InputRouter(
+            Peers peers,
+            Time time,
+            Knowledge knowledge,
+            Data data,
+            Exchange exchange,
+            Members members,
+            Resources resources,
+            Watches watches,
+            IdentityCheck identityCheck,
+            ReplicaOutput output,
+            WriteCopies copies,
+            Writer writer,
+            KeyPrefetch prefetch,
+            ExpiryCollector expiryCollector,
+            RightsHandler rightsHandler,
+            TimeHandler timeHandler,
+            FaultHandler faultHandler,
+            IdentityHandler identityHandler,
+            RunAnnouncement runAnnouncement,
+            RunCleanup runCleanup,
+            ComparisonHandler comparisonHandler,
+            StrongHandler strongHandler,
+            FailoverHandler failover,
+            ClientRequests clientRequests,
+            AcceptedRequests accepted,
+            Acknowledgements acknowledgements,
+            PeerReports peerReports,
+            MergeHandler mergeHandler,
+            MessageRouter messages,
+            StatusSources statusSources,
+            PushPause pushPause) {
         this.peers = peers;
         this.time = time;
         this.knowledge = knowledge;
@@ -126,10 +156,14 @@ final class InputRouter {
             case Input.Unwatch(var watch) -> watches.remove(watch);
             case Input.Notify(var wanted) -> data.reportChanges(wanted);
             case Input.Pace(var pause) -> pushPause.setLength(pause);
-            case Input.ShortOfMemory(var isShort) -> { resources.shortOfMemory(isShort); exchange.feeds().saveMemory(isShort); }
+            case Input.ShortOfMemory(var isShort) -> {
+                resources.shortOfMemory(isShort);
+                exchange.feeds().saveMemory(isShort);
+            }
             case Input.Acknowledge request -> acknowledgements.add(request);
             case Input.RequireCopies(var rule) -> copies.configure(rule);
-            case Input.Inspect(var id) -> output.reply(id, new Response.Inspected(statusSources.status()));
+            case Input.Inspect(var id) ->
+                    output.reply(id, new Response.Inspected(statusSources.status()));
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
                 failover.connected();
@@ -181,7 +215,8 @@ final class InputRouter {
                     output.reply(
                             id,
                             members.changeHold(holds)
-                                    .orElseGet(() -> new Response.Inspected(statusSources.status())));
+                                    .orElseGet(
+                                            () -> new Response.Inspected(statusSources.status())));
             case Input.Verify(var id) -> comparisonHandler.verify(id);
             case Input.Compare(var settings) -> comparisonHandler.configure(settings);
             case Input.Hashed(var result) -> comparisonHandler.hashed(result);
@@ -196,9 +231,15 @@ final class InputRouter {
     }
 
     /// Moves the times, and nothing else.
-void pass(Input.Tick tick) { time.pass(tick, data, peers); exchange.transit().tick(time.steady()); knowledge.ignoreTimesAfter(time.horizon()); data.tick(); }
+    void pass(Input.Tick tick) {
+        time.pass(tick, data, peers);
+        exchange.transit().tick(time.steady());
+        knowledge.ignoreTimesAfter(time.horizon());
+        data.tick();
+    }
 
-private void tick(Input.Tick tick) { pass(tick);
+    private void tick(Input.Tick tick) {
+        pass(tick);
         identityCheck.tick(time.steady());
         writer.perform(runAnnouncement); // before any duty issues an event of this run
         if (peers.pass(time.steady())) {
@@ -212,12 +253,11 @@ private void tick(Input.Tick tick) { pass(tick);
         faultHandler.tick();
         members.tick();
         identityHandler.tick();
-writer.perform(runCleanup);
+        writer.perform(runCleanup);
         mergeHandler.tick();
         expiryCollector.tick();
         writer.evictor.tick();
         writer.perform(writer.parts);
         rightsHandler.tick();
     }
-
 }

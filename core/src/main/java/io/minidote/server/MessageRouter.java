@@ -24,7 +24,6 @@ import io.minidote.server.peers.Peers;
 import io.minidote.server.reports.PeerReports;
 import io.minidote.server.reports.PromptReports;
 import io.minidote.strong.StrongHandler;
-
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -60,7 +59,27 @@ final class MessageRouter {
     /// remembered.
     private final SortedSet<String> strangers = new TreeSet<>();
 
-    MessageRouter(ReplicaId self, Peers peers, Contents data, Exchange exchange, ReplicaOutput output, OwnHistory history, Members members, PeerReports peerReports, PromptReports promptReports, RemoteApplier remoteApplier, MergeHandler mergeHandler, StateRequests stateRequests, FaultHandler faultHandler, IdentityHandler identityHandler, ComparisonHandler comparisonHandler, RightsHandler rightsHandler, TimeHandler timeHandler, StrongHandler strongHandler, FailoverHandler failover, Acknowledgements acknowledgements) {
+    MessageRouter(
+            ReplicaId self,
+            Peers peers,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            OwnHistory history,
+            Members members,
+            PeerReports peerReports,
+            PromptReports promptReports,
+            RemoteApplier remoteApplier,
+            MergeHandler mergeHandler,
+            StateRequests stateRequests,
+            FaultHandler faultHandler,
+            IdentityHandler identityHandler,
+            ComparisonHandler comparisonHandler,
+            RightsHandler rightsHandler,
+            TimeHandler timeHandler,
+            StrongHandler strongHandler,
+            FailoverHandler failover,
+            Acknowledgements acknowledgements) {
         this.self = self;
         this.peers = peers;
         this.data = data;
@@ -125,16 +144,21 @@ final class MessageRouter {
         }
     }
 
-    private void greeted(Greeted greeting) { var from = greeting.from();
-var isNews = peers.greeted(greeting);
-members.greeted(greeting, isNews);
-if (greeting.cluster() != 0 && greeting.cluster() == data.cluster()) {
-exchange.feeds().heard(peers.exchanged(from));
-history.greeted(from, greeting.hello().clock()); }
-if (isNews) { peerReports.greet(from.name()); }
-peers.answered(from); }
+    private void greeted(Greeted greeting) {
+        var from = greeting.from();
+        var isNews = peers.greeted(greeting);
+        members.greeted(greeting, isNews);
+        if (greeting.cluster() != 0 && greeting.cluster() == data.cluster()) {
+            exchange.feeds().heard(peers.exchanged(from));
+            history.greeted(from, greeting.hello().clock());
+        }
+        if (isNews) {
+            peerReports.greet(from.name());
+        }
+        peers.answered(from);
+    }
 
-private void receive(ReplicaId from, PeerMessage message) {
+    private void receive(ReplicaId from, PeerMessage message) {
         switch (message) {
             case PeerMessage.Hello _,
                     PeerMessage.Sites _,
@@ -154,9 +178,7 @@ private void receive(ReplicaId from, PeerMessage message) {
             case PeerMessage.Report report -> {
                 peerReports
                         .received(
-                                from,
-                                report,
-                                it -> receive(new Envelope(from, data.cluster(), it)))
+                                from, report, it -> receive(new Envelope(from, data.cluster(), it)))
                         .ifPresent(delivered -> failover.received(from, delivered));
                 acknowledgements.answerReady();
             }
@@ -199,5 +221,4 @@ private void receive(ReplicaId from, PeerMessage message) {
             case PeerMessage.Refused(var why) -> members.refused(why);
         }
     }
-
 }

@@ -18,7 +18,12 @@ final class ProgressText {
     private final OwnWrites ownWrites;
     private final IdentityCheck identityCheck;
 
-    ProgressText(LifeState life, Contents data, Transfers exchange, OwnWrites ownWrites, IdentityCheck identityCheck) {
+    ProgressText(
+            LifeState life,
+            Contents data,
+            Transfers exchange,
+            OwnWrites ownWrites,
+            IdentityCheck identityCheck) {
         this.life = life;
         this.data = data;
         this.exchange = exchange;
@@ -28,7 +33,7 @@ final class ProgressText {
 
     /// The gravest obstacle or the latest step, with the progress of a join or a state transfer.
     String progress() {
-        
+
         var permits = life.permits();
         if (life.isPaused()) {
             return life.step();

@@ -23,8 +23,8 @@ import io.minidote.server.data.ExpiryCollector;
 import io.minidote.server.data.KeyPrefetch;
 import io.minidote.server.data.LogReader;
 import io.minidote.server.data.Merges;
-import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.OwnWrites;
+import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Resources;
 import io.minidote.server.data.RightsDemand;
 import io.minidote.server.data.Writer;
@@ -67,7 +67,6 @@ import io.minidote.transaction.Transaction;
 import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ViewChanges;
 import io.minidote.watch.Watches;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -78,149 +77,503 @@ import java.util.Optional;
 /// It has no threads, files, sockets or clock. The same inputs in the same order always give the
 /// same actions, so the simulator can replay a whole cluster from a seed.
 ///
-/// This class assembles the parts, and gives none of them more than it uses. [Steps] keeps the order
-/// of a step, and [InputRouter] and [MessageRouter] find the handlers. No action leaves before
-/// everything that it could have seen is on disk.
+/// This class assembles the parts, and gives none of them more than it uses. [Steps] keeps the
+/// order of a step, and [InputRouter] and [MessageRouter] find the handlers. No action leaves
+/// before everything that it could have seen is on disk.
 public final class Replica {
-
-
-
 
     private final ReplicaId self;
 
-// The owners of the facts.
-private final Life life;
-private final Peers peers;
-private final Time time;
-private final Knowledge knowledge;
-private final Data data;
-private final Exchange exchange;
-private final Members members;
+    // The owners of the facts.
+    private final Life life;
+    private final Peers peers;
+    private final Time time;
+    private final Knowledge knowledge;
+    private final Data data;
+    private final Exchange exchange;
+    private final Members members;
 
-// The state beside the data, and the ways in and out.
-private final Resources resources;
-private final Watches watches;
-private final OwnWrites ownWrites;
-private final IdentityCheck identityCheck = new IdentityCheck();
-private final ReplicaOutput output;
+    // The state beside the data, and the ways in and out.
+    private final Resources resources;
+    private final Watches watches;
+    private final OwnWrites ownWrites;
+    private final IdentityCheck identityCheck = new IdentityCheck();
+    private final ReplicaOutput output;
 
-// The handlers.
-private final Writer writer;
-private final LogReader log;
-private final ExpiryCollector expiryCollector;
-private final StrongHandler strongHandler;
-private final FailoverHandler failover;
-private final ClientRequests clientRequests;
-private final RemoteApplier remoteApplier;
-private final MergeHandler mergeHandler;
-private final Steps steps;
-private final StatusSources statusSources;
-private final ProgressText progressText;
-
-
-
-
+    // The handlers.
+    private final Writer writer;
+    private final LogReader log;
+    private final ExpiryCollector expiryCollector;
+    private final StrongHandler strongHandler;
+    private final FailoverHandler failover;
+    private final ClientRequests clientRequests;
+    private final RemoteApplier remoteApplier;
+    private final MergeHandler mergeHandler;
+    private final Steps steps;
+    private final StatusSources statusSources;
+    private final ProgressText progressText;
 
     /// A replica with the state `saved`. [#replay] applies what the log has beyond it.
     public Replica(ReplicaId id, Settings settings, SavedState saved) {
-self = SharedIds.of(id);
-var limits = settings.limits();
-var view = saved.view();
-var transit = new Transit(settings.freshCluster(), limits.retryAfter(), this::lastExchange, this::send);
-life = new Life(self, new Facts());
-peers = new Peers(self, settings.role(), limits, this::membership, transit);
-time = new Time(self.name(), settings, saved.time());
-knowledge = new Knowledge(view.stable(), peers, this::membership, this::acknowledged);
-resources = new Resources(limits);
-watches = new Watches(settings.watches(), settings.freshCluster(), view.clock());
-ownWrites = new OwnWrites(self, view.clock());
-var rightsDemand = new RightsDemand(limits.retryAfter());
-var blockedUpdates = new BlockedUpdates(settings.expectingRequests());
-data = new Data(self, settings, saved, life, peers, time, knowledge, resources, watches, blockedUpdates, ownWrites, this::adopted);
-output = data.output();
-var copies = data.copies();
-var inbox = data.inbox();
-var originRuns = data.originRuns();
-var hashes = data.chains();
-var unconfirmed = data.unconfirmedExpiries();
-exchange = new Exchange(self, settings, view.objects().layout(), peers, time, data, output, originRuns, transit);
+        self = SharedIds.of(id);
+        var limits = settings.limits();
+        var view = saved.view();
+        var transit =
+                new Transit(
+                        settings.freshCluster(),
+                        limits.retryAfter(),
+                        this::lastExchange,
+                        this::send);
+        life = new Life(self, new Facts());
+        peers = new Peers(self, settings.role(), limits, this::membership, transit);
+        time = new Time(self.name(), settings, saved.time());
+        knowledge = new Knowledge(view.stable(), peers, this::membership, this::acknowledged);
+        resources = new Resources(limits);
+        watches = new Watches(settings.watches(), settings.freshCluster(), view.clock());
+        ownWrites = new OwnWrites(self, view.clock());
+        var rightsDemand = new RightsDemand(limits.retryAfter());
+        var blockedUpdates = new BlockedUpdates(settings.expectingRequests());
+        data =
+                new Data(
+                        self,
+                        settings,
+                        saved,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        resources,
+                        watches,
+                        blockedUpdates,
+                        ownWrites,
+                        this::adopted);
+        output = data.output();
+        var copies = data.copies();
+        var inbox = data.inbox();
+        var originRuns = data.originRuns();
+        var hashes = data.chains();
+        var unconfirmed = data.unconfirmedExpiries();
+        exchange =
+                new Exchange(
+                        self,
+                        settings,
+                        view.objects().layout(),
+                        peers,
+                        time,
+                        data,
+                        output,
+                        originRuns,
+                        transit);
 
-var lender = new Lender(self, life, knowledge, data);
-writer = new Writer(self, settings, life, peers, time, knowledge, data, output, resources, copies, rightsDemand, lender::shareholder, this::strongPath);
-expiryCollector = new ExpiryCollector(settings, life, peers, time, knowledge, data, writer);
-var prefetch = new KeyPrefetch(data);
-log = new LogReader(self, time, knowledge, data, writer.evictor, expiryCollector);
-var merges = new Merges(time, knowledge, data);
-var rightsHandler = new RightsHandler(self, settings, life, peers, time, knowledge, data, output, rightsDemand, writer);
-var timeHandler = new TimeHandler(self, settings, life, peers, time, knowledge, data, output, unconfirmed);
+        var lender = new Lender(self, life, knowledge, data);
+        writer =
+                new Writer(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        output,
+                        resources,
+                        copies,
+                        rightsDemand,
+                        lender::shareholder,
+                        this::strongPath);
+        expiryCollector = new ExpiryCollector(settings, life, peers, time, knowledge, data, writer);
+        var prefetch = new KeyPrefetch(data);
+        log = new LogReader(self, time, knowledge, data, writer.evictor, expiryCollector);
+        var merges = new Merges(time, knowledge, data);
+        var rightsHandler =
+                new RightsHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        output,
+                        rightsDemand,
+                        writer);
+        var timeHandler =
+                new TimeHandler(
+                        self, settings, life, peers, time, knowledge, data, output, unconfirmed);
 
-var conflicts = new HistoryConflicts();
-var history = new OwnHistory(self, life, peers, time, knowledge, data, identityCheck, conflicts);
-var heldOrigins = new HeldOrigins(data, inbox);
-var accusations = new Accusations(self, peers, time, data, output);
-var histories = new FalseHistories(self, settings, life, peers, time, data, output, inbox, originRuns, history, conflicts, accusations);
-var faultHandler = new FaultHandler(self, settings, life, peers, time, data, exchange, output, inbox, hashes, history, conflicts, writer, heldOrigins, accusations, histories);
-var identityHandler = new IdentityHandler(self, life, peers, time, knowledge, data, exchange, output, history, identityCheck, conflicts, writer, accusations, histories);
-var runAnnouncement = new RunAnnouncement(self, settings, data, history, identityCheck);
-var runCleanup = new RunCleanup(self, time, knowledge, data, history, identityCheck);
-var comparisonHandler = new ComparisonHandler(self, settings, life, peers, time, knowledge, data, exchange, output, watches, this::status);
+        var conflicts = new HistoryConflicts();
+        var history =
+                new OwnHistory(self, life, peers, time, knowledge, data, identityCheck, conflicts);
+        var heldOrigins = new HeldOrigins(data, inbox);
+        var accusations = new Accusations(self, peers, time, data, output);
+        var histories =
+                new FalseHistories(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        data,
+                        output,
+                        inbox,
+                        originRuns,
+                        history,
+                        conflicts,
+                        accusations);
+        var faultHandler =
+                new FaultHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        data,
+                        exchange,
+                        output,
+                        inbox,
+                        hashes,
+                        history,
+                        conflicts,
+                        writer,
+                        heldOrigins,
+                        accusations,
+                        histories);
+        var identityHandler =
+                new IdentityHandler(
+                        self,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        history,
+                        identityCheck,
+                        conflicts,
+                        writer,
+                        accusations,
+                        histories);
+        var runAnnouncement = new RunAnnouncement(self, settings, data, history, identityCheck);
+        var runCleanup = new RunCleanup(self, time, knowledge, data, history, identityCheck);
+        var comparisonHandler =
+                new ComparisonHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        watches,
+                        this::status);
 
-strongHandler = new StrongHandler(self, settings, life, peers, time, knowledge, data, exchange, output, resources, copies, watches, writer, expiryCollector, this::committed);
-failover = new FailoverHandler(self, settings, life, peers, time, knowledge, data, exchange, output, history);
-clientRequests = new ClientRequests(self, settings, life, time, data, output, resources, copies, watches, blockedUpdates, writer, strongHandler, failover);
-var accepted = new AcceptedRequests(output, copies, clientRequests, strongHandler, writer.roomQueue);
-var acknowledgements = new Acknowledgements(self, settings, life, time, data, exchange, output);
+        strongHandler =
+                new StrongHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        resources,
+                        copies,
+                        watches,
+                        writer,
+                        expiryCollector,
+                        this::committed);
+        failover =
+                new FailoverHandler(
+                        self, settings, life, peers, time, knowledge, data, exchange, output,
+                        history);
+        clientRequests =
+                new ClientRequests(
+                        self,
+                        settings,
+                        life,
+                        time,
+                        data,
+                        output,
+                        resources,
+                        copies,
+                        watches,
+                        blockedUpdates,
+                        writer,
+                        strongHandler,
+                        failover);
+        var accepted =
+                new AcceptedRequests(
+                        output, copies, clientRequests, strongHandler, writer.roomQueue);
+        var acknowledgements =
+                new Acknowledgements(self, settings, life, time, data, exchange, output);
 
-members = new Members(self, settings, life, peers, time, knowledge, data, exchange, output, inbox, merges, copies, ownWrites, history, conflicts, writer, rightsHandler, strongHandler, accusations, histories);
-var peerReports = new PeerReports(self, settings, life, peers, time, knowledge, data, exchange, output, copies, history, identityCheck, members, accusations, histories, this::floor);
-var promptReports = new PromptReports(peers, data, exchange, output, peerReports);
-remoteApplier = new RemoteApplier(self, settings, life, time, data, exchange, output, inbox, resources, conflicts, members, peerReports, writer.evictor, expiryCollector, heldOrigins, histories, strongHandler, lender);
-mergeHandler = new MergeHandler(self, settings, life, peers, time, data, exchange, output, inbox, merges, resources, history, conflicts, members, writer.evictor, heldOrigins, accusations, histories, remoteApplier);
-var pushPause = new PushPause();
-var stateRequests = new StateRequests(time, exchange, comparisonHandler, members, peerReports);
+        members =
+                new Members(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        inbox,
+                        merges,
+                        copies,
+                        ownWrites,
+                        history,
+                        conflicts,
+                        writer,
+                        rightsHandler,
+                        strongHandler,
+                        accusations,
+                        histories);
+        var peerReports =
+                new PeerReports(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        copies,
+                        history,
+                        identityCheck,
+                        members,
+                        accusations,
+                        histories,
+                        this::floor);
+        var promptReports = new PromptReports(peers, data, exchange, output, peerReports);
+        remoteApplier =
+                new RemoteApplier(
+                        self,
+                        settings,
+                        life,
+                        time,
+                        data,
+                        exchange,
+                        output,
+                        inbox,
+                        resources,
+                        conflicts,
+                        members,
+                        peerReports,
+                        writer.evictor,
+                        expiryCollector,
+                        heldOrigins,
+                        histories,
+                        strongHandler,
+                        lender);
+        mergeHandler =
+                new MergeHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        data,
+                        exchange,
+                        output,
+                        inbox,
+                        merges,
+                        resources,
+                        history,
+                        conflicts,
+                        members,
+                        writer.evictor,
+                        heldOrigins,
+                        accusations,
+                        histories,
+                        remoteApplier);
+        var pushPause = new PushPause();
+        var stateRequests =
+                new StateRequests(time, exchange, comparisonHandler, members, peerReports);
 
-var messages = new MessageRouter(self, peers, data, exchange, output, history, members, peerReports, promptReports, remoteApplier, mergeHandler, stateRequests, faultHandler, identityHandler, comparisonHandler, rightsHandler, timeHandler, strongHandler, failover, acknowledgements);
-statusSources = new StatusSources(self, settings, life, time, knowledge, data, exchange, inbox, copies, watches, members, peerReports, remoteApplier, mergeHandler, faultHandler, comparisonHandler, writer, expiryCollector, strongHandler, failover, clientRequests, acknowledgements);
-var router = new InputRouter(peers, time, knowledge, data, exchange, members, resources, watches, identityCheck, output, copies, writer, prefetch, expiryCollector, rightsHandler, timeHandler, faultHandler, identityHandler, runAnnouncement, runCleanup, comparisonHandler, strongHandler, failover, clientRequests, accepted, acknowledgements, peerReports, mergeHandler, messages, statusSources, pushPause);
-steps = new Steps(life, time, knowledge, data, exchange, members, resources, rightsDemand, history, copies, writer, prefetch, expiryCollector, lender, rightsHandler, timeHandler, faultHandler, runAnnouncement, comparisonHandler, strongHandler, failover, clientRequests, accepted, acknowledgements, peerReports, promptReports, remoteApplier, mergeHandler, router, pushPause);
-progressText = new ProgressText(life, data, exchange, ownWrites, identityCheck);
-}
+        var messages =
+                new MessageRouter(
+                        self,
+                        peers,
+                        data,
+                        exchange,
+                        output,
+                        history,
+                        members,
+                        peerReports,
+                        promptReports,
+                        remoteApplier,
+                        mergeHandler,
+                        stateRequests,
+                        faultHandler,
+                        identityHandler,
+                        comparisonHandler,
+                        rightsHandler,
+                        timeHandler,
+                        strongHandler,
+                        failover,
+                        acknowledgements);
+        statusSources =
+                new StatusSources(
+                        self,
+                        settings,
+                        life,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        inbox,
+                        copies,
+                        watches,
+                        members,
+                        peerReports,
+                        remoteApplier,
+                        mergeHandler,
+                        faultHandler,
+                        comparisonHandler,
+                        writer,
+                        expiryCollector,
+                        strongHandler,
+                        failover,
+                        clientRequests,
+                        acknowledgements);
+        var router =
+                new InputRouter(
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        members,
+                        resources,
+                        watches,
+                        identityCheck,
+                        output,
+                        copies,
+                        writer,
+                        prefetch,
+                        expiryCollector,
+                        rightsHandler,
+                        timeHandler,
+                        faultHandler,
+                        identityHandler,
+                        runAnnouncement,
+                        runCleanup,
+                        comparisonHandler,
+                        strongHandler,
+                        failover,
+                        clientRequests,
+                        accepted,
+                        acknowledgements,
+                        peerReports,
+                        mergeHandler,
+                        messages,
+                        statusSources,
+                        pushPause);
+        steps =
+                new Steps(
+                        life,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        members,
+                        resources,
+                        rightsDemand,
+                        history,
+                        copies,
+                        writer,
+                        prefetch,
+                        expiryCollector,
+                        lender,
+                        rightsHandler,
+                        timeHandler,
+                        faultHandler,
+                        runAnnouncement,
+                        comparisonHandler,
+                        strongHandler,
+                        failover,
+                        clientRequests,
+                        accepted,
+                        acknowledgements,
+                        peerReports,
+                        promptReports,
+                        remoteApplier,
+                        mergeHandler,
+                        router,
+                        pushPause);
+        progressText = new ProgressText(life, data, exchange, ownWrites, identityCheck);
+    }
 
-// --- the few facts that a part needs of one that is made later
+    // --- the few facts that a part needs of one that is made later
 
-private Membership membership() { return data.membership(); }
+    private Membership membership() {
+        return data.membership();
+    }
 
-private Instant lastExchange(String peer) { return peers.lastExchange(peer); }
+    private Instant lastExchange(String peer) {
+        return peers.lastExchange(peer);
+    }
 
-private void send(String peer, PeerMessage message) { output.send(peer, message); }
+    private void send(String peer, PeerMessage message) {
+        output.send(peer, message);
+    }
 
-private VectorClock acknowledged(ReplicaId peer) { return exchange.feeds().reported(peer); }
+    private VectorClock acknowledged(ReplicaId peer) {
+        return exchange.feeds().reported(peer);
+    }
 
-private long adopted() { return members.adopted(); }
+    private long adopted() {
+        return members.adopted();
+    }
 
-private VectorClock floor(VectorClock clock) { return writer.floor(clientRequests.floor(clock)); }
+    private VectorClock floor(VectorClock clock) {
+        return writer.floor(clientRequests.floor(clock));
+    }
 
-private final class Facts implements LifeContext {
-@Override
-public Membership membership() { return data.membership(); }
+    private final class Facts implements LifeContext {
+        @Override
+        public Membership membership() {
+            return data.membership();
+        }
 
-@Override
-public boolean isIdentityChecked() { return identityCheck.isPassed(); }
+        @Override
+        public boolean isIdentityChecked() {
+            return identityCheck.isPassed();
+        }
 
-@Override
-public boolean isNameInUse() { return identityCheck.isNameInUse(); }
+        @Override
+        public boolean isNameInUse() {
+            return identityCheck.isNameInUse();
+        }
 
-@Override
-public boolean isCopy() { return identityCheck.copy().isPresent(); }
+        @Override
+        public boolean isCopy() {
+            return identityCheck.copy().isPresent();
+        }
 
-@Override
-public Optional<VectorClock> ownWrites() { return ownWrites.all(data.delivered()); }
+        @Override
+        public Optional<VectorClock> ownWrites() {
+            return ownWrites.all(data.delivered());
+        }
 
-@Override
-public String progress() { return progressText.progress(); }
+        @Override
+        public String progress() {
+            return progressText.progress();
+        }
 
-@Override
-public void emit(Action action) { output.emit(action); } }
+        @Override
+        public void emit(Action action) {
+            output.emit(action);
+        }
+    }
 
     private Writer.StrongPath strongPath() {
         return strongHandler;
@@ -232,36 +585,40 @@ public void emit(Action action) { output.emit(action); } }
 
     // --- the recovery
 
-/// The list for [#restore] at the next start.
+    /// The list for [#restore] at the next start.
     public LostWrites.Saved lostWrites() {
         return log.lostWrites();
     }
 
     /// Continues the list of lost writes of the last run, before the replay.
     public void restore(LostWrites.Saved lost) {
-        log.restore(lost); }
+        log.restore(lost);
+    }
 
-/// See [LogReader#replay(Frame)].
-public Decoded<Tagged<Transaction>> replay(Frame frame) { return log.replay(frame); }
+    /// See [LogReader#replay(Frame)].
+    public Decoded<Tagged<Transaction>> replay(Frame frame) {
+        return log.replay(frame);
+    }
 
-/// See [LogReader#hash].
-public void hash(Frame frame) { log.hash(frame); }
+    /// See [LogReader#hash].
+    public void hash(Frame frame) {
+        log.hash(frame);
+    }
 
-/// See [LogReader#replay(List)].
-public void replay(List<Tagged<Transaction>> batch) { log.replay(batch); }
+    /// See [LogReader#replay(List)].
+    public void replay(List<Tagged<Transaction>> batch) {
+        log.replay(batch);
+    }
 
-/// See [LogReader#restore(StablePoint, Runnable)].
-public void restore(StablePoint point, Runnable betweenSteps) { log.restore(point, betweenSteps); }
-
-
-
-
+    /// See [LogReader#restore(StablePoint, Runnable)].
+    public void restore(StablePoint point, Runnable betweenSteps) {
+        log.restore(point, betweenSteps);
+    }
 
     /// The stability after the latest step, for [#restore] in a later replay.
     public StablePoint stablePoint() {
         return expiryCollector.stablePoint();
     }
-
 
     /// The number of elements that all replayed and logged transactions have changed.
     public long changedElements() {
@@ -326,27 +683,24 @@ public void restore(StablePoint point, Runnable betweenSteps) { log.restore(poin
     ///
     /// @throws UpdateFailed if the update of a peer can't be applied
     public List<Action> step(List<Input> inputs) {
-        return step(inputs, StepLimit.NONE); }
+        return step(inputs, StepLimit.NONE);
+    }
 
-/// The same for the inputs that a limit admits. [Steps] has the order of the work.
-public List<Action> step(List<Input> inputs, StepLimit limit) { return steps.step(inputs, limit); }
+    /// The same for the inputs that a limit admits. [Steps] has the order of the work.
+    public List<Action> step(List<Input> inputs, StepLimit limit) {
+        return steps.step(inputs, limit);
+    }
 
-/// True if nothing is due within `soon` unless an input comes. Until then this replica need not
-/// be told the time.
-public boolean isIdle(Duration soon) { return steps.isIdle(soon); }
+    /// True if nothing is due within `soon` unless an input comes. Until then this replica need not
+    /// be told the time.
+    public boolean isIdle(Duration soon) {
+        return steps.isIdle(soon);
+    }
 
-/// Whether a client waits for reports of peers.
-public boolean awaitsReports() { return steps.awaitsReports(); }
-
-
-
-
-
-
-
-
-
-
+    /// Whether a client waits for reports of peers.
+    public boolean awaitsReports() {
+        return steps.awaitsReports();
+    }
 
     /// The work that this replica may do after the latest step.
     public Permits permits() {
@@ -358,8 +712,8 @@ public boolean awaitsReports() { return steps.awaitsReports(); }
     public void audit() {
         if (!mergeHandler.hasHandedOver()) {
             data.audit();
-knowledge.audit(data.delivered());
-exchange.audit();
+            knowledge.audit(data.delivered());
+            exchange.audit();
         }
     }
 
@@ -378,7 +732,6 @@ exchange.audit();
         return life.may(Work.OPEN_DOORS);
     }
 
-
     /// The bytes of own transactions that are kept in memory for peers.
     public long tailBytes() {
         return exchange.feeds().tailBytes();
@@ -389,30 +742,23 @@ exchange.audit();
         return peers.uplink();
     }
 
-
     /// Whether any step may run a waiting request on strong keys, which may be a long script.
     public boolean hasStrongCalls() {
         return strongHandler.hasCalls();
     }
-
-
-
-
 
     /// The changes of the view that was published last.
     public ViewChanges latestChanges() {
         return watches.latest();
     }
 
-
     /// Takes the views of all interactive transactions back, after the last step.
     public void endTransactions(String why) {
         clientRequests.endOpen(why);
     }
 
-
-
-
-/// The status after the latest step. [Input.Inspect] also waits until that is on disk.
-public Status status() { return statusSources.status(); }
+    /// The status after the latest step. [Input.Inspect] also waits until that is on disk.
+    public Status status() {
+        return statusSources.status();
+    }
 }

@@ -50,7 +50,29 @@ final class StatusSources {
     private final ClientRequests clientRequests;
     private final Acknowledgements acknowledgements;
 
-    StatusSources(ReplicaId self, Settings settings, LifeState life, Times time, Known knowledge, Data data, Exchange exchange, Inbox inbox, WriteCopies copies, Watches watches, Members members, PeerReports peerReports, RemoteApplier remoteApplier, MergeHandler mergeHandler, FaultHandler faultHandler, ComparisonHandler comparisonHandler, Writer writer, ExpiryCollector expiryCollector, StrongHandler strongHandler, FailoverHandler failover, ClientRequests clientRequests, Acknowledgements acknowledgements) {
+    StatusSources(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Times time,
+            Known knowledge,
+            Data data,
+            Exchange exchange,
+            Inbox inbox,
+            WriteCopies copies,
+            Watches watches,
+            Members members,
+            PeerReports peerReports,
+            RemoteApplier remoteApplier,
+            MergeHandler mergeHandler,
+            FaultHandler faultHandler,
+            ComparisonHandler comparisonHandler,
+            Writer writer,
+            ExpiryCollector expiryCollector,
+            StrongHandler strongHandler,
+            FailoverHandler failover,
+            ClientRequests clientRequests,
+            Acknowledgements acknowledgements) {
         this.self = self;
         this.settings = settings;
         this.life = life;

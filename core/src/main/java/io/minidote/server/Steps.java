@@ -34,7 +34,6 @@ import io.minidote.server.reports.PeerReports;
 import io.minidote.server.reports.PromptReports;
 import io.minidote.server.time.Time;
 import io.minidote.strong.StrongHandler;
-
 import java.time.Duration;
 import java.util.List;
 
@@ -76,7 +75,37 @@ final class Steps {
     private final InputRouter router;
     private final PushPause pushPause;
 
-    Steps(Life life, Time time, Knowledge knowledge, Data data, Exchange exchange, Members members, Resources resources, RightsDemand rightsDemand, OwnHistory history, WriteCopies copies, Writer writer, KeyPrefetch prefetch, ExpiryCollector expiryCollector, Lender lender, RightsHandler rightsHandler, TimeHandler timeHandler, FaultHandler faultHandler, RunAnnouncement runAnnouncement, ComparisonHandler comparisonHandler, StrongHandler strongHandler, FailoverHandler failover, ClientRequests clientRequests, AcceptedRequests accepted, Acknowledgements acknowledgements, PeerReports peerReports, PromptReports promptReports, RemoteApplier remoteApplier, MergeHandler mergeHandler, InputRouter router, PushPause pushPause) {
+    Steps(
+            Life life,
+            Time time,
+            Knowledge knowledge,
+            Data data,
+            Exchange exchange,
+            Members members,
+            Resources resources,
+            RightsDemand rightsDemand,
+            OwnHistory history,
+            WriteCopies copies,
+            Writer writer,
+            KeyPrefetch prefetch,
+            ExpiryCollector expiryCollector,
+            Lender lender,
+            RightsHandler rightsHandler,
+            TimeHandler timeHandler,
+            FaultHandler faultHandler,
+            RunAnnouncement runAnnouncement,
+            ComparisonHandler comparisonHandler,
+            StrongHandler strongHandler,
+            FailoverHandler failover,
+            ClientRequests clientRequests,
+            AcceptedRequests accepted,
+            Acknowledgements acknowledgements,
+            PeerReports peerReports,
+            PromptReports promptReports,
+            RemoteApplier remoteApplier,
+            MergeHandler mergeHandler,
+            InputRouter router,
+            PushPause pushPause) {
         this.life = life;
         this.time = time;
         this.knowledge = knowledge;
@@ -130,7 +159,7 @@ final class Steps {
         } else if (mergeHandler.hasHandedOver()) { // the node answers all requests
             inputs.stream().filter(Input.Persisted.class::isInstance).forEach(router::handle);
             var _ = data.release();
-data.flush();
+            data.flush();
             return data.drain();
         } else if (onlyReleases(inputs)) {
             for (var input : inputs) {
@@ -170,21 +199,26 @@ data.flush();
     }
 
     /// Prepares the first step, after the replay.
-private void begin(List<Input> inputs) {
-inputs.stream().filter(Input.TimeFloorFound.class::isInstance).forEach(router::handle);
-for (var input : inputs) { if (input instanceof Input.Tick tick) {
-router.pass(tick); // the first view has the right time
-} }
-data.begin();
-life.begin(data.published().membership());
-var unconfirmed = data.unconfirmedExpiries();
-exchange.begin(peer -> history.withholdsFrom(peer) || unconfirmed.withholdsFrom(peer), remoteApplier::waits);
-// The first greeting has the floor that the reissue holds.
-inputs.stream().filter(Input.Reissuing.class::isInstance).forEach(router::handle);
-peerReports.followMembers();
-expiryCollector.made(data.published()); }
+    private void begin(List<Input> inputs) {
+        inputs.stream().filter(Input.TimeFloorFound.class::isInstance).forEach(router::handle);
+        for (var input : inputs) {
+            if (input instanceof Input.Tick tick) {
+                router.pass(tick); // the first view has the right time
+            }
+        }
+        data.begin();
+        life.begin(data.published().membership());
+        var unconfirmed = data.unconfirmedExpiries();
+        exchange.begin(
+                peer -> history.withholdsFrom(peer) || unconfirmed.withholdsFrom(peer),
+                remoteApplier::waits);
+        // The first greeting has the floor that the reissue holds.
+        inputs.stream().filter(Input.Reissuing.class::isInstance).forEach(router::handle);
+        peerReports.followMembers();
+        expiryCollector.made(data.published());
+    }
 
-/// Whether the inputs are only the log's answer to the step before. They change nothing in the
+    /// Whether the inputs are only the log's answer to the step before. They change nothing in the
     /// working state, so there is no new view, and nothing new for the handlers.
     private boolean onlyReleases(List<Input> inputs) {
         return inputs.size() == 2
@@ -218,7 +252,9 @@ expiryCollector.made(data.published()); }
         peerReports.countOwn();
         data.stabilizeUnopposed();
         data.stabilize(knowledge.advance(data.delivered(), strongHandler.writers()));
-if (data.hasChanged() || expiryCollector.wantsView()) { expiryCollector.made(data.publish()); }
+        if (data.hasChanged() || expiryCollector.wantsView()) {
+            expiryCollector.made(data.publish());
+        }
         data.saveIfWanted();
         if (exchange.donor().isWanted()) {
             exchange.donate(data::saved);
@@ -237,9 +273,10 @@ if (data.hasChanged() || expiryCollector.wantsView()) { expiryCollector.made(dat
         if (data.release()) {
             writer.afterPublish(data.published());
             if (life.follow(data.published().membership())) {
-peerReports.greetAll(); // peers may wait for this replica's progress
-members.phaseChanged(); }
-data.reportPublished();
+                peerReports.greetAll(); // peers may wait for this replica's progress
+                members.phaseChanged();
+            }
+            data.reportPublished();
         }
         data.flush();
         members.afterRelease();
@@ -274,9 +311,7 @@ data.reportPublished();
         peerReports.followMembers();
         exchange.routes().forward(remoteApplier.isAccepting(), failover.isStopping());
         exchange.feeds()
-                .reviewRoutes(
-                        data::taken,
-                        promptReports.isAsked() || failover.hasBarriers());
+                .reviewRoutes(data::taken, promptReports.isAsked() || failover.hasBarriers());
     }
 
     /// True if nothing is due within `soon` unless an input comes. Until then this replica need not
@@ -287,18 +322,15 @@ data.reportPublished();
                 && writer.roomQueue.isEmpty()
                 && data.isIdle()
                 && !remoteApplier.hasDeliverable()
-                
                 && rightsDemand.isEmpty()
                 && rightsHandler.isIdle(soon)
                 && exchange.isIdle()
                 && !awaitsReports()
                 && clientRequests.isIdle(soon)
                 && expiryCollector.isIdle(soon)
-                
                 && writer.evictor.isIdle()
                 && strongHandler.isIdle()
                 && failover.isIdle()
-                
                 && !peerReports.hasNews();
     }
 
@@ -306,5 +338,4 @@ data.reportPublished();
     boolean awaitsReports() {
         return acknowledgements.waiting() > 0 || !copies.awaited().isEmpty();
     }
-
 }

@@ -71,9 +71,9 @@ public final class LostWrites {
 
     private record Group(Key<?, ?, ?> key, Losses.Group entries) {}
 
- private static final int MOST_GROUPS = 10_000;
+    private static final int MOST_GROUPS = 10_000;
 
- public record DocumentUpdate(Key<?, ?, ?> key, JsonEffect effect, Stamp stamp) {}
+    public record DocumentUpdate(Key<?, ?, ?> key, JsonEffect effect, Stamp stamp) {}
 
     private final ReplicaId self;
 
@@ -171,12 +171,15 @@ public final class LostWrites {
             return;
         }
         var own = delivered.get().get(self);
-        if (own != groupsUpTo || groups.size() > MOST_GROUPS || isOwn(updates.getFirst().stamp.dot())) {
+        if (own != groupsUpTo
+                || groups.size() > MOST_GROUPS
+                || isOwn(updates.getFirst().stamp.dot())) {
             groups.clear();
             groupsUpTo = own;
         }
         var document = updates.getFirst().key;
-        var losses = after.lossesSince(before, self).skipping(it -> groups.add(new Group(document, it)));
+        var losses =
+                after.lossesSince(before, self).skipping(it -> groups.add(new Group(document, it)));
         var known = new HashSet<Place>(); // never iterated
         for (var each : updates) {
             note(

@@ -12,7 +12,6 @@ import io.minidote.server.data.GroupLag;
 import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
-
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 

@@ -29,14 +29,13 @@ import io.minidote.state.StrongRule;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The next entry while its calls run. Each call that changes something is a transaction of the
 /// group, and sees those before it. A last transaction has the [Answers] and the [CallProgress] of

@@ -21,8 +21,6 @@ final class GroupTime {
         this.quorum = quorum;
     }
 
-
-
     void leaderChanged() {
         used = host.head(quorum.group).time();
     }

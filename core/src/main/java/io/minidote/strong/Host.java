@@ -31,8 +31,6 @@ import io.minidote.server.time.Time;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
 import io.minidote.watch.Watches;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +38,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The replica, as the classes of this package use it.
 public final class Host {
@@ -72,7 +71,17 @@ public final class Host {
 
     /// @param committed delivers transactions of the group
     public Host(
-            ReplicaId self, Settings settings, Presence peers, Time time, Knowledge knowledge, Contents data, Exchange exchange, ReplicaOutput output, Resources resources, Watches watches, Writer writer,
+            ReplicaId self,
+            Settings settings,
+            Presence peers,
+            Time time,
+            Knowledge knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Resources resources,
+            Watches watches,
+            Writer writer,
             ExpiredKeys expired,
             Consumer<PeerMessage.Updates> committed) {
         this.self = self;
@@ -120,10 +129,14 @@ public final class Host {
         return data.head(origin);
     }
 
-    Known stability() { return knowledge; }
+    Known stability() {
+        return knowledge;
+    }
 
-/// Counts a report for the group, which sends none.
-void report(ReplicaId group, Stability.Report report) { knowledge.report(group, report, delivered()); }
+    /// Counts a report for the group, which sends none.
+    void report(ReplicaId group, Stability.Report report) {
+        knowledge.report(group, report, delivered());
+    }
 
     boolean hasTimeForCall() {
         return resources.stepLimit().admitsStrongCall();
@@ -131,8 +144,7 @@ void report(ReplicaId group, Stability.Report report) { knowledge.report(group, 
 
     /// A voter can't refuse an entry, so the heap of the caller stands for those of all voters.
     public boolean hasRoomFor(long bytesOfCall) {
-        return bytesOfCall < LARGE_CALL
-                || data.fitsHeap(Price.STRONG_CALL.of(0, bytesOfCall));
+        return bytesOfCall < LARGE_CALL || data.fitsHeap(Price.STRONG_CALL.of(0, bytesOfCall));
     }
 
     Shortage shortage() {
@@ -231,8 +243,7 @@ void report(ReplicaId group, Stability.Report report) { knowledge.report(group, 
 
     /// Whether a member is this replica, or is connected and has reported recently.
     boolean reaches(ReplicaId member) {
-        return member.equals(self)
-                || peers.hasReported(member, Silence.UNREACHABLE);
+        return member.equals(self) || peers.hasReported(member, Silence.UNREACHABLE);
     }
 
     /// The hub that this edge is connected to.

@@ -9,14 +9,13 @@ import io.minidote.execution.Expired;
 import io.minidote.replica.Action;
 import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Makes and proposes the entries while this replica leads. One entry is in flight, and the next
 /// has all calls that have come meanwhile.

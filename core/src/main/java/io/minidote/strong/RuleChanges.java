@@ -13,13 +13,12 @@ import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Issues this replica's [StrongFact]s: for an operator, and for the setting `strong.keys`.
 final class RuleChanges {
@@ -84,10 +83,7 @@ final class RuleChanges {
 
     /// The rules of `strong.keys` that are not added yet.
     List<StrongStatus.Rule> waiting() {
-        return wanted.stream()
-                .filter(rule -> !data.strong().has(rule))
-                .map(this::waiting)
-                .toList();
+        return wanted.stream().filter(rule -> !data.strong().has(rule)).map(this::waiting).toList();
     }
 
     private StrongStatus.Rule waiting(StrongRule rule) {

@@ -9,7 +9,6 @@ import io.minidote.replica.Writing;
 import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -34,8 +34,6 @@ import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.Watches;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -50,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Handles the inputs about strong keys: changes their rules, follows the group that runs, and
 /// turns requests into calls of its [Participant].
@@ -93,7 +92,19 @@ public final class StrongHandler implements Writer.StrongPath {
 
     /// @param committed delivers transactions of the group
     public StrongHandler(
-            ReplicaId self, Settings settings, LifeState life, Presence peers, Time time, Knowledge knowledge, Contents data, Exchange exchange, ReplicaOutput output, Resources resources, WriteCopies copies, Watches watches, Writer writer,
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Time time,
+            Knowledge knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Resources resources,
+            WriteCopies copies,
+            Watches watches,
+            Writer writer,
             ExpiredKeys expired,
             Consumer<PeerMessage.Updates> committed) {
         this.self = self;
@@ -108,15 +119,17 @@ public final class StrongHandler implements Writer.StrongPath {
         this.resources = resources;
         this.copies = copies;
         this.writer = writer;
-        host = new Host(self, settings, peers, time, knowledge, data, exchange, output, resources, watches, writer, expired, committed);
+        host =
+                new Host(
+                        self, settings, peers, time, knowledge, data, exchange, output, resources,
+                        watches, writer, expired, committed);
         rules = new RuleChanges(life, peers, data, output, writer);
     }
 
     /// The participant in the group that the working state names.
     private @Nullable Participant current() {
         var group = data.strong().group().orElse(null);
-        if (participant != null
-                && (life.hasEnded() || !participant.group().equals(group))) {
+        if (participant != null && (life.hasEnded() || !participant.group().equals(group))) {
             participant.end(
                     life.hasEnded()
                             ? "this replica has ended"
@@ -216,10 +229,7 @@ public final class StrongHandler implements Writer.StrongPath {
                                     "limit.waiting-requests",
                                     most + " requests already wait for the group of strong keys"));
         } else {
-            refusal =
-                    to.refusal()
-                            .or(() ->
-                                    Optional.ofNullable(writes ? copies.refusal() : null));
+            refusal = to.refusal().or(() -> Optional.ofNullable(writes ? copies.refusal() : null));
         }
         open.put(id, true);
         refusal.ifPresent(refuse);
@@ -249,7 +259,7 @@ public final class StrongHandler implements Writer.StrongPath {
 
         /// The calls have happened and can't run again, so here the writer waits for the relief.
         private boolean fits() {
-            
+
             var ofOthers = resources.shortage().relief; // it may wait for a snapshot
             resources.shortage().relief = null;
             var fits = data.fitsHeap(bytes);
@@ -286,9 +296,7 @@ public final class StrongHandler implements Writer.StrongPath {
                         copies.require(request.id());
                     }
                     if (results.size() == commands.size()) {
-                        reply(
-                                request.id(),
-                                new Response.UpdatedEach(data.replyClock(), results));
+                        reply(request.id(), new Response.UpdatedEach(data.replyClock(), results));
                     }
                 };
         var to =
@@ -350,9 +358,7 @@ public final class StrongHandler implements Writer.StrongPath {
 
     private boolean takesCalls() {
         var to = current();
-        return to != null
-                && to.refusal().isEmpty()
-                && open.size() < settings.waitingRequests();
+        return to != null && to.refusal().isEmpty() && open.size() < settings.waitingRequests();
     }
 
     private static Intent withoutGroup(Intent intent) {
@@ -365,9 +371,7 @@ public final class StrongHandler implements Writer.StrongPath {
     private void answerOrRunHere(CallId id, Intent intent, Object result) {
         if (result instanceof Response.NoQuorum && !life.hasEnded()) {
             open.remove(id);
-            returned.add(
-                    new Input.Update(
-                            id, VectorClock.EMPTY, time.now(), withoutGroup(intent)));
+            returned.add(new Input.Update(id, VectorClock.EMPTY, time.now(), withoutGroup(intent)));
         } else {
             answer(id, result);
         }
@@ -379,8 +383,7 @@ public final class StrongHandler implements Writer.StrongPath {
             case Response response -> reply(id, response);
             case Intent.Outcome.Expects expects when open.remove(id, true) ->
                     returned.add(
-                            new Input.Update(
-                                    id, VectorClock.EMPTY, time.now(), expects.again()));
+                            new Input.Update(id, VectorClock.EMPTY, time.now(), expects.again()));
             case Intent.Outcome.Expects expects ->
                     reply(id, new Response.Updated(data.replyClock(), expects.otherwise()));
             default -> {
@@ -454,8 +457,7 @@ public final class StrongHandler implements Writer.StrongPath {
                         Optional.ofNullable(it)
                                 .map(running ->
                                         running.plan(member ->
-                                                member.equals(self)
-                                                        || peers.isComplete(member))));
+                                                member.equals(self) || peers.isComplete(member))));
         if (!next.equals(configured)) {
             configured = next;
             output.emit(next);
@@ -522,9 +524,7 @@ public final class StrongHandler implements Writer.StrongPath {
                 unknown,
                 data.strong()
                         .group()
-                        .map(group ->
-                                data.delivered().total()
-                                        - knowledge.counted(group).total())
+                        .map(group -> data.delivered().total() - knowledge.counted(group).total())
                         .orElse(0L),
                 participant == null ? Collections.emptySortedMap() : participant.relays(),
                 Optional.ofNullable(participant).flatMap(Participant::advice));

@@ -6,10 +6,8 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.peers.Peers;
 import io.minidote.membership.Membership;
-import org.junit.jupiter.api.Test;
-
+import io.minidote.server.peers.Peers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 class AntiEntropyTest {
 

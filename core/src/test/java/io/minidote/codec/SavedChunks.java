@@ -1,20 +1,20 @@
 package io.minidote.codec;
 
-import io.minidote.clock.CausalWriter;
-import io.minidote.crdt.Crdt;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 

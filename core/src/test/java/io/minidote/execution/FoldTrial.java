@@ -1,12 +1,11 @@
 package io.minidote.execution;
 
-import java.util.HexFormat;
-import io.minidote.clock.CausalWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -32,6 +31,7 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

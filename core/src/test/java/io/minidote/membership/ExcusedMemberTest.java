@@ -10,13 +10,12 @@ import io.minidote.server.members.RemovalDecision;
 import io.minidote.server.peers.NoInflow;
 import io.minidote.server.peers.Peers;
 import io.minidote.transaction.Transaction;
-import org.junit.jupiter.api.Test;
-
 import java.time.Instant;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 /// The member a forgets f, and both admit d. Then d admits e before it knows its admission by f. So
 /// e counts as excused at e, but not at a.

@@ -47,7 +47,6 @@ import io.minidote.state.TimeMark;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Announcement;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -8,10 +8,10 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.Cluster.Machine;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.server.Cluster.Machine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

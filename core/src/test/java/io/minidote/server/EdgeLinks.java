@@ -1,8 +1,8 @@
 package io.minidote.server;
 
 import io.minidote.broadcast.Role;
-import io.minidote.server.Cluster.Machine;
 import io.minidote.replica.Input;
+import io.minidote.server.Cluster.Machine;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

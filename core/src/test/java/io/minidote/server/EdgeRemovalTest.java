@@ -2,9 +2,9 @@ package io.minidote.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.server.Cluster.Machine;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Machine;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package io.minidote.server;
 
-import io.minidote.server.Cluster.Machine;
 import io.minidote.membership.Membership;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Machine;
 import java.util.List;
 import java.util.function.Function;
 

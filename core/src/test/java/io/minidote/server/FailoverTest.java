@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.Cluster.Asked;
-import io.minidote.server.life.Work;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
@@ -13,6 +11,8 @@ import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.FailoverSettings.BarrierMode;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Asked;
+import io.minidote.server.life.Work;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.minidote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
-import io.minidote.server.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Machine;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.Cluster.Machine;
 import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Machine;
 import io.minidote.state.Location;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

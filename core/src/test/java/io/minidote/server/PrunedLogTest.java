@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
-import io.minidote.server.Cluster.Asked;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Asked;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

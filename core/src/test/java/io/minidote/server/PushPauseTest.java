@@ -12,12 +12,11 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Machine;
 import io.minidote.server.exchange.PushPause;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 class PushPauseTest {
 

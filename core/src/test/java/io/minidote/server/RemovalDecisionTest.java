@@ -9,20 +9,19 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.members.RemovalDecision;
-import io.minidote.server.peers.NoInflow;
-import io.minidote.server.peers.Peers;
 import io.minidote.membership.Member;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
-import org.junit.jupiter.api.Test;
-
+import io.minidote.server.members.RemovalDecision;
+import io.minidote.server.peers.NoInflow;
+import io.minidote.server.peers.Peers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 
 /// Members that are gone for good are forgotten, while others write and join.
 class RemovalDecisionTest extends RemovalScenario {
@@ -350,8 +349,7 @@ class RemovalDecisionTest extends RemovalScenario {
         var members = membership(Cluster.running("a", "b", "c").machine("a"));
         var self = new ReplicaId("a", 1);
         var peers =
-                new Peers(
-                        self, Role.HUB, ExchangeLimits.DEFAULT, () -> members, NoInflow.INSTANCE);
+                new Peers(self, Role.HUB, ExchangeLimits.DEFAULT, () -> members, NoInflow.INSTANCE);
         var decision = new RemovalDecision(self, ExchangeLimits.DEFAULT, peers);
         var other = new ReplicaId("b", 2);
         var second = new ReplicaId("c", 99);

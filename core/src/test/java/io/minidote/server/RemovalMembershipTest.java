@@ -9,15 +9,14 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.Cluster.Machine;
-import io.minidote.server.members.RemovalDecision;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Input;
-import org.junit.jupiter.api.Test;
-
+import io.minidote.server.Cluster.Machine;
+import io.minidote.server.members.RemovalDecision;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 /// What the membership itself remembers of removed members.
 class RemovalMembershipTest extends RemovalScenario {

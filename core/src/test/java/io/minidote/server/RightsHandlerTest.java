@@ -23,10 +23,6 @@ import io.minidote.server.data.RightsDemand;
 import io.minidote.server.duties.RightsHandler;
 import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +31,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rights go where they are wanted, and are never spent twice.
 class RightsHandlerTest {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.server.Cluster.Message;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.server.Cluster.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -6,12 +6,12 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.DisableWinsFlag;
 import io.minidote.crdt.Key;
-import io.minidote.server.Cluster.Asked;
-import io.minidote.server.Cluster.Machine;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.Cluster.Asked;
+import io.minidote.server.Cluster.Machine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -186,7 +186,8 @@ final class EditLog implements Iterable<Entry>, Weighed {
 
     boolean hasUnseen(Original original) {
         for (var lane : lanes) {
-            var share = original.past().share(lane.origin(), lane.sums().lowest, lane.sums().highest);
+            var share =
+                    original.past().share(lane.origin(), lane.sums().lowest, lane.sums().highest);
             if (share == Original.Share.ALL) {
                 continue;
             }

@@ -98,7 +98,8 @@ record FieldResets(Fields base, boolean dropsLives) {
     private Fields clearAll(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
         if (!(resets instanceof LazyList<?>)
                 && resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
-            return new FieldResets(base.apply(resets, stamp), dropsLives).clearAll(List.of(), stamp);
+            return new FieldResets(base.apply(resets, stamp), dropsLives)
+                    .clearAll(List.of(), stamp);
         }
         if (base.objects().resets().hides(resets)) {
             var result =

@@ -1,7 +1,7 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.base.Weighed;
 import io.minidote.crdt.dots.Sums;

@@ -119,9 +119,14 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             public Move {
                 names = List.copyOf(names);
             }
+
+            public boolean isOfOneElement() {
+                return names.size() == 1 && names.getFirst().count() == 1;
+            }
         }
 
-        /// A move whose cost does not grow with earlier moves of its elements. Needs format level 8.
+        /// A move whose cost does not grow with earlier moves of its elements. Needs format level
+        /// 8.
         ///
         /// @param places one or more: those at which its issuer saw the elements, in their order
         record MoveFrom(Move move, List<Names> places) implements Effect {
@@ -203,8 +208,8 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return runs.elements().indexOf(element, from, to, true);
     }
 
-    /// Visits the indexes of the elements that an insert, a delete, a set or a move from named places
-    /// concerns, as far as they exist.
+    /// Visits the indexes of the elements that an insert, a delete, a set or a move from named
+    /// places concerns, as far as they exist.
     public void indexesOf(Effect effect, Dot dot, LongConsumer action) {
         switch (effect) {
             case Effect.Insert(_, var elements) ->
@@ -212,7 +217,8 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                             new Names(Position.of(dot, 0), elements.size() == 1, elements.size()),
                             action);
             case Effect.Delete(var names) -> names.forEach(each -> indexesOf(each, action));
-            case Effect.MoveFrom(var move, _) -> move.names().forEach(each -> indexesOf(each, action));
+            case Effect.MoveFrom(var move, _) ->
+                    move.names().forEach(each -> indexesOf(each, action));
             case Effect.Set(var name, _) ->
                     Optional.ofNullable(runs.showing(name))
                             .map(Place::shownBefore)
@@ -223,7 +229,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     private void indexesOf(Names names, LongConsumer action) {
         for (var place : runs.showing(names)) {
- var stretch = place.run().stretch(names);
+            var stretch = place.run().stretch(names);
             var first = place.before() + place.run().indexOf(stretch.first());
             LongStream.range(first, first + stretch.shown()).forEach(action);
         }
@@ -409,7 +415,8 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                     Moving.move(runs, hook, names, after, stamp);
             case Effect.MoveFrom(var move, var places) ->
                     Moving.moveFrom(runs, move.hook(), places, move.after(), stamp);
-            case Effect.Reset() -> new RangeRemoval(runs, null, null, stamp, isStable ? removal : Kind.RESET)
+            case Effect.Reset() ->
+                    new RangeRemoval(runs, null, null, stamp, isStable ? removal : Kind.RESET)
                             .apply();
             case Effect.Clear() -> new RangeRemoval(runs, null, null, stamp, removal).apply();
             case Effect.DeleteRanges(var ranges) -> {

@@ -37,7 +37,7 @@ final class SequenceReissue {
                     delete(visible(names).stream().map(Run::names).toList());
             case Effect.Set set -> set(set);
             case Effect.Move(var hook, var names, _) -> move(hook, names);
- case Effect.MoveFrom(var move, _) -> move(move.hook(), move.names());
+            case Effect.MoveFrom(var move, _) -> move(move.hook(), move.names());
             case Effect.Reset _, Effect.Clear _ -> {
                 var seen = seen(0, sequence.size());
                 yield count(seen) == sequence.size()

@@ -237,7 +237,7 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
             case MOVE_RIGHT -> readMove(in, readHook(in, Side.RIGHT));
             case DELETE_RANGES -> readRanges(in);
             case CLEAR -> new Effect.Clear();
- case MOVE_FROM -> readMoveFrom(in);
+            case MOVE_FROM -> readMoveFrom(in);
             default -> new Effect.Reset();
         };
     }

@@ -1,10 +1,10 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;

@@ -111,10 +111,13 @@ class EditCostTest {
         var edit = new Edit.SetBit(7, true);
         run(A, 0, edit);
         var stamp = next(B);
-        stamp = new Stamp(stamp.dot(), stamp.first(), clock, HybridTime.ofMillis(1_900_000_000_000L));
+        stamp =
+                new Stamp(
+                        stamp.dot(), stamp.first(), clock, HybridTime.ofMillis(1_900_000_000_000L));
         var counted = new StringValue.Effect.Edited(edit, 2, List.of());
         var out = new CausalWriter();
-        StringValue.TYPE.writeEffect(string.underRules(counted, stamp, Capability.NEWEST_LEVEL), out);
+        StringValue.TYPE.writeEffect(
+                string.underRules(counted, stamp, Capability.NEWEST_LEVEL), out);
         assertThat(out.toBytes().toArray()).containsExactly(7, 0, 3, 1, 7, 0);
     }
 

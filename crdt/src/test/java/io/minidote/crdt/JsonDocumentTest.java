@@ -63,19 +63,19 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
     }
 
     @Override
- public boolean hasLevels() {
- return !hasAppends;
- }
+    public boolean hasLevels() {
+        return !hasAppends;
+    }
 
- @Override
- public JsonOperation operation(Random random) {
+    @Override
+    public JsonOperation operation(Random random) {
         if (names.isEmpty()) {
             names = new ArrayList<>(NAMES);
             Collections.shuffle(names, random);
             names = names.subList(0, 1 + random.nextInt(3));
             isLarge = random.nextInt(8) == 0;
- hasManyPatches = random.nextInt(3) == 0;
- hasAppends = !hasManyPatches && names.contains("s");
+            hasManyPatches = random.nextInt(3) == 0;
+            hasAppends = !hasManyPatches && names.contains("s");
         }
         var place = JsonPlace.ROOT;
         var kind = "o";
@@ -92,7 +92,9 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
         var value = JsonText.of(literal(kind, 2, random));
         if (hasManyPatches && random.nextInt(3) == 0) {
             var other = JsonText.of(literal(random.nextInt(3) == 0 ? "n" : "o", 1, random));
-            return random.nextInt(4) == 0 ? new JsonOperation.Create(place, other) : new JsonOperation.Merge(place, other);
+            return random.nextInt(4) == 0
+                    ? new JsonOperation.Create(place, other)
+                    : new JsonOperation.Merge(place, other);
         }
         return switch (random.nextInt(kind.equals("o") ? 10 : 24)) {
             case 0, 1, 2 -> new JsonOperation.Assign(place, value);
@@ -113,7 +115,10 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
                                     ? Arithmetic.ADD
                                     : any(List.of(Arithmetic.values()), random),
                             any(List.<Number>of(1L, 2L, -5L, 0.1, Long.MAX_VALUE / 2), random));
-            case "s" -> hasAppends ? new JsonOperation.Append(place, JsonText.of(literal("s", 0, random))) : new JsonOperation.Toggle(place);
+            case "s" ->
+                    hasAppends
+                            ? new JsonOperation.Append(place, JsonText.of(literal("s", 0, random)))
+                            : new JsonOperation.Toggle(place);
             case "b" -> new JsonOperation.Toggle(place);
             default ->
                     random.nextInt(6) == 0
@@ -259,7 +264,8 @@ class JsonDocumentTest extends CrdtContract<JsonDocument, JsonOperation, JsonEff
                                 : change),
                 "an assignment moves its member",
                 changing(change ->
-                        change instanceof JsonEffect.Assign(var path, var value, var kind, _) ? new JsonEffect.Assign(path, value, kind, 0)
+                        change instanceof JsonEffect.Assign(var path, var value, var kind, _)
+                                ? new JsonEffect.Assign(path, value, kind, 0)
                                 : change),
                 "edits have no ranks",
                 changing(change ->

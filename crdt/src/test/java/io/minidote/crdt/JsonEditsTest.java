@@ -15,14 +15,18 @@ class JsonEditsTest {
     @Test
     void theAppendsOfEachReplicaStayTogether() {
         for (var seed = 1; seed <= SEEDS; seed++) {
-            assertThat(keepsAppendsTogether(seed, Capability.NEWEST_LEVEL)).as("seed %d", seed).isTrue();
+            assertThat(keepsAppendsTogether(seed, Capability.NEWEST_LEVEL))
+                    .as("seed %d", seed)
+                    .isTrue();
         }
     }
 
     @Test
     void theNewestToggleWins() {
         for (var seed = 1; seed <= SEEDS; seed++) {
-            assertThat(showsNewestToggle(seed, Capability.NEWEST_LEVEL)).as("seed %d", seed).isTrue();
+            assertThat(showsNewestToggle(seed, Capability.NEWEST_LEVEL))
+                    .as("seed %d", seed)
+                    .isTrue();
         }
     }
 
@@ -48,7 +52,9 @@ class JsonEditsTest {
     private static void heal(JsonSites sites, Random random) {
         var merged = sites.a.state.merge(sites.a.clock, sites.b.state, sites.b.clock);
         sites.exchange();
-        assertThat(merged.value()).isEqualTo(sites.a.state.value()).isEqualTo(sites.b.state.value());
+        assertThat(merged.value())
+                .isEqualTo(sites.a.state.value())
+                .isEqualTo(sites.b.state.value());
         if (random.nextBoolean()) {
             (random.nextBoolean() ? sites.a : sites.b).stabilize();
         }

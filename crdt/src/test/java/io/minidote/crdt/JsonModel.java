@@ -31,8 +31,8 @@ final class JsonModel {
     private static final int PART = 1;
     private static final int DIRECT = 2;
 
- /// The object that a patch creates at format level 8.
- private static final int PATCH = 3;
+    /// The object that a patch creates at format level 8.
+    private static final int PATCH = 3;
 
     /// @param key five numbers for each step: side, slot, replica, counter, offset
     private record Element(List<Long> key, Dot dot) {}
@@ -118,7 +118,7 @@ final class JsonModel {
 
     private Node node(List<Object> path, Dot owner, Map<List<Object>, List<List<Object>>> below) {
         var value = shown(path, owner);
-if (value == null) {
+        if (value == null) {
             return null;
         }
         var children = new ArrayList<Node>();
@@ -154,7 +154,11 @@ if (value == null) {
         var byTime =
                 Comparator.<Value>comparingLong(v -> v.strength == WEAK ? -v.time : v.time)
                         .thenComparing(Value::dot);
-        var patch = entries(path, Value.class).filter(v -> v.strength == PATCH).max(byTime).orElse(null);
+        var patch =
+                entries(path, Value.class)
+                        .filter(v -> v.strength == PATCH)
+                        .max(byTime)
+                        .orElse(null);
         var best =
                 entries(path, Value.class)
                         .filter(v -> v.strength != PATCH)
@@ -165,7 +169,9 @@ if (value == null) {
         if (patch == null || best == null) {
             return patch == null ? best : patch;
         }
-        return best.text.equals("{}") || best.strength == DIRECT && byTime.compare(best, patch) > 0 ? best : patch;
+        return best.text.equals("{}") || best.strength == DIRECT && byTime.compare(best, patch) > 0
+                ? best
+                : patch;
     }
 
     private static Node child(Node node, Bytes name) {
@@ -336,7 +342,9 @@ if (value == null) {
 
     private Effect edit(History.Event<?> event, List<Object> path, UnaryOperator<String> change) {
         var next = 1 + entries(path, Edit.class).mapToLong(Edit::rank).max().orElse(0);
-        var isTimed = event.operation() instanceof JsonOperation.Toggle && Capability.TIMED_DOCUMENTS.isIn(event.level());
+        var isTimed =
+                event.operation() instanceof JsonOperation.Toggle
+                        && Capability.TIMED_DOCUMENTS.isIn(event.level());
         var rank = isTimed ? Math.max(next, event.time().packed() << 4) : next;
         return (model, _) -> model.add(path, new Edit(event.dot(), rank, change));
     }

@@ -1,8 +1,8 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Capability;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;

@@ -32,44 +32,44 @@ class JsonRulesTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    {}        | assign [] {'a':1}        | assign [] {'b':2}        | {'b':2}
-                    {}        | assign ['p'] [1]         | assign ['p'] 'x'         | {'p':'x'}
-                    {}        | assign ['p'] 1           | create ['p'] 2           | {'p':1}
-                    {}        | create ['p'] 1           | create ['p'] 2           | {'p':1}
-                    {'a':1}   | assign [] {'c':3}        | assign ['b'] 2           | {'c':3,'b':2}
-                    {'a':1}   | assign ['b'] 2           | assign [] {'c':3}        | {'c':3,'b':2}
-                    [1]       | insert [] -1 2           | assign [] [7,8]          | [7,8,2]
-                    [{'n':1}] | increment [0,'n'] 1      | assign [] [{'n':7}]      | [{'n':7}]
-                    {'p':{}}  | remove ['p']             | assign ['p','q'] 1       | {}
-                    {'p':1}   | assign ['p'] 2           | remove ['p']             | {'p':2}
-                    {'p':1}   | assign ['q'] 2           | clear []                 | {'q':2}
-                    [1]       | insert [] 0 2            | clear []                 | [2]
-                    1         | increment [] 2           | increment [] 0.5         | 3.5
-                    {'n':1}   | increment ['n'] 2        | assign [] {'n':10}       | {'n':12}
-                    {'n':1}   | increment ['n'] 2        | assign ['n'] 'x'         | {'n':'x'}
-                    false     | toggle []; toggle []     | toggle []                | true
-            {}        | merge [] {'u':5}         | merge [] {'u':{'b':1}}   | {'u':{'b':1}}
-            {}        | merge [] {'u':{'b':1}}   | merge [] {'u':5}         | {'u':5}
-            {}        | assign ['u'] [5]         | merge ['u'] {'b':1}      | {'u':{'b':1}}
-            {}        | assign ['u'] {'a':5}     | merge [] {'u':{'b':1}}   | {'u':{'a':5,'b':1}}
-            {'u':0}   | assign ['u'] {'a':5}     | merge [] {'u':{'b':1}}   | {'u':{'a':5,'b':1}}
-            {}        | merge [] {'u':{'b':1}}   | assign [] {'u':5}        | {'u':{'b':1}}
-            {}        | merge [] {'u':{'b':1}}   | assign [] {'u':{'a':5}}  | {'u':{'a':5,'b':1}}
-            -         | merge [] 5               | merge [] {'b':1}         | {'b':1}
-            -         | create [] {'a':5}        | merge [] {'b':1}         | {'a':5,'b':1}
-            {'n':0}   | increment ['n'] 5; assign ['n'] 0 | assign ['n'] 0  | {'n':0}
-                    true      | toggle []                | toggle []                | false
-                    -         | merge [] {'o':{'a':1}}   | merge [] {'o':{'b':null}} | {'o':{'a':1,'b':null}}
-                    [0,9]     | insert [] 1 1; insert [] 2 2 | insert [] 1 3; insert [] 2 4 | [0,1,2,3,4,9]
-                    []        | insert [] 0 2; insert [] 0 1 | insert [] 0 4; insert [] 0 3 | [1,2,3,4]
-                    [{'n':1}] | remove [0]               | assign [0,'n'] 2         | []
-                    [1]       | remove [0]               | assign [0] 2             | []
-                    [1,2,3]   | trim [] 2 3              | insert [] 1 7            | [7,3]
-                    9223372036854775806 | increment [] 1 | increment [] 1           | 9223372036854775807
-                    9223372036854775808 | increment [] 1 | increment [] 2           | 9223372036854775811
-                    1         | increment [] -1          | assign [] 18446744073709551615 | 18446744073709551614
-                    - | create [] {'l':[],'n':0}; insert ['l'] -1 'x'; increment ['n'] 1 \
-                      | create [] {'l':[],'n':0}; insert ['l'] -1 'y'; increment ['n'] 1 | {'l':['x','y'],'n':2}
+                            {}        | assign [] {'a':1}        | assign [] {'b':2}        | {'b':2}
+                            {}        | assign ['p'] [1]         | assign ['p'] 'x'         | {'p':'x'}
+                            {}        | assign ['p'] 1           | create ['p'] 2           | {'p':1}
+                            {}        | create ['p'] 1           | create ['p'] 2           | {'p':1}
+                            {'a':1}   | assign [] {'c':3}        | assign ['b'] 2           | {'c':3,'b':2}
+                            {'a':1}   | assign ['b'] 2           | assign [] {'c':3}        | {'c':3,'b':2}
+                            [1]       | insert [] -1 2           | assign [] [7,8]          | [7,8,2]
+                            [{'n':1}] | increment [0,'n'] 1      | assign [] [{'n':7}]      | [{'n':7}]
+                            {'p':{}}  | remove ['p']             | assign ['p','q'] 1       | {}
+                            {'p':1}   | assign ['p'] 2           | remove ['p']             | {'p':2}
+                            {'p':1}   | assign ['q'] 2           | clear []                 | {'q':2}
+                            [1]       | insert [] 0 2            | clear []                 | [2]
+                            1         | increment [] 2           | increment [] 0.5         | 3.5
+                            {'n':1}   | increment ['n'] 2        | assign [] {'n':10}       | {'n':12}
+                            {'n':1}   | increment ['n'] 2        | assign ['n'] 'x'         | {'n':'x'}
+                            false     | toggle []; toggle []     | toggle []                | true
+                    {}        | merge [] {'u':5}         | merge [] {'u':{'b':1}}   | {'u':{'b':1}}
+                    {}        | merge [] {'u':{'b':1}}   | merge [] {'u':5}         | {'u':5}
+                    {}        | assign ['u'] [5]         | merge ['u'] {'b':1}      | {'u':{'b':1}}
+                    {}        | assign ['u'] {'a':5}     | merge [] {'u':{'b':1}}   | {'u':{'a':5,'b':1}}
+                    {'u':0}   | assign ['u'] {'a':5}     | merge [] {'u':{'b':1}}   | {'u':{'a':5,'b':1}}
+                    {}        | merge [] {'u':{'b':1}}   | assign [] {'u':5}        | {'u':{'b':1}}
+                    {}        | merge [] {'u':{'b':1}}   | assign [] {'u':{'a':5}}  | {'u':{'a':5,'b':1}}
+                    -         | merge [] 5               | merge [] {'b':1}         | {'b':1}
+                    -         | create [] {'a':5}        | merge [] {'b':1}         | {'a':5,'b':1}
+                    {'n':0}   | increment ['n'] 5; assign ['n'] 0 | assign ['n'] 0  | {'n':0}
+                            true      | toggle []                | toggle []                | false
+                            -         | merge [] {'o':{'a':1}}   | merge [] {'o':{'b':null}} | {'o':{'a':1,'b':null}}
+                            [0,9]     | insert [] 1 1; insert [] 2 2 | insert [] 1 3; insert [] 2 4 | [0,1,2,3,4,9]
+                            []        | insert [] 0 2; insert [] 0 1 | insert [] 0 4; insert [] 0 3 | [1,2,3,4]
+                            [{'n':1}] | remove [0]               | assign [0,'n'] 2         | []
+                            [1]       | remove [0]               | assign [0] 2             | []
+                            [1,2,3]   | trim [] 2 3              | insert [] 1 7            | [7,3]
+                            9223372036854775806 | increment [] 1 | increment [] 1           | 9223372036854775807
+                            9223372036854775808 | increment [] 1 | increment [] 2           | 9223372036854775811
+                            1         | increment [] -1          | assign [] 18446744073709551615 | 18446744073709551614
+                            - | create [] {'l':[],'n':0}; insert ['l'] -1 'x'; increment ['n'] 1 \
+                              | create [] {'l':[],'n':0}; insert ['l'] -1 'y'; increment ['n'] 1 | {'l':['x','y'],'n':2}
                     """)
     void concurrentOperations(String start, String atA, String atB, String result) {
         var sites = sites(start);

@@ -1,7 +1,7 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;

@@ -53,12 +53,15 @@ class RegistersTest {
     void loweredRegistersHaveTheHighestClaimsThatStay() {
         var random = new Random(1);
         var claims = new TreeSet<Integer>();
-        random.ints(4_000, 0, 3_000).forEach(it -> claims.add(Ranks.claim(it, random.nextInt(1, 5))));
+        random.ints(4_000, 0, 3_000)
+                .forEach(it -> claims.add(Ranks.claim(it, random.nextInt(1, 5))));
         var registers = Registers.of(claims.stream().mapToInt(it -> it));
         while (!claims.isEmpty()) {
             var named = claims.stream().filter(_ -> random.nextInt(claims.size()) < 150).toList();
             named.stream().filter(_ -> random.nextInt(4) > 0).forEach(claims::remove);
-            registers = registers.lowered(named.stream().mapToInt(it -> it).toArray(), claims::contains);
+            registers =
+                    registers.lowered(
+                            named.stream().mapToInt(it -> it).toArray(), claims::contains);
             var expected = Registers.of(claims.stream().mapToInt(it -> it));
             assertThat(registers).isEqualTo(expected);
             assertThat(registers.estimate()).isEqualTo(expected.estimate());

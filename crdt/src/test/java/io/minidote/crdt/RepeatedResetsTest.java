@@ -18,7 +18,8 @@ import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/// A reset that knows what the last one has left gives the same state as one that reads all entries.
+/// A reset that knows what the last one has left gives the same state as one that reads all
+/// entries.
 class RepeatedResetsTest {
 
     private static final int SEEDS = 10;

@@ -49,7 +49,7 @@ class SequenceReplicasTest {
             var dot = new Dot(id, clock.get(id) + 1);
             var stamp = new Stamp(dot, dot, clock, new HybridTime(clock.total() + 1 + ahead));
             var effect = ((Prepared.Effect<Effect>) state.prepare(operation, id)).effect();
- sent.add(new Sent(state.underRules(effect, stamp, Capability.NEWEST_LEVEL), stamp));
+            sent.add(new Sent(state.underRules(effect, stamp, Capability.NEWEST_LEVEL), stamp));
             apply(sent.getLast());
         }
 

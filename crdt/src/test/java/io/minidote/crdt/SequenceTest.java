@@ -153,7 +153,11 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
     @Test
     void aMoveFromAPlaceKeepsItsBytes() {
         var element = new Names(new Position(A, 1, 2), false, 1);
-        var move = new Effect.Move(new Hook(Optional.empty(), Side.RIGHT, 3), List.of(element), HybridTime.ZERO);
+        var move =
+                new Effect.Move(
+                        new Hook(Optional.empty(), Side.RIGHT, 3),
+                        List.of(element),
+                        HybridTime.ZERO);
         var effect = new Effect.MoveFrom(move, List.of(new Names(new Position(A, 5, 0), false, 1)));
         var out = new CausalWriter();
         type().writeEffect(effect, out);

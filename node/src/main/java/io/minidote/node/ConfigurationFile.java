@@ -1,7 +1,7 @@
 package io.minidote.node;
 
-import io.minidote.base.SavedText;
 import io.minidote.base.Excerpt;
+import io.minidote.base.SavedText;
 import io.minidote.node.Configuration.Chosen;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,10 +1,12 @@
 package io.minidote.node;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
-import io.minidote.server.Replica;
 import io.minidote.membership.Upgrade;
 import io.minidote.runtime.Incarnation;
+import io.minidote.server.Replica;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.NodeStorage;
 import io.minidote.storage.SyncMode;
@@ -13,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.OptionalInt;
-import static io.minidote.runtime.NodeLog.LOG;
 
 /// Decides which replica the data of a directory belongs to, and whether this release may write
 /// there. The directory stays as it is until its data has been read.

@@ -3,14 +3,14 @@ package io.minidote.runtime;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.clock.VectorClock;
-import io.minidote.server.life.Obstacle;
-import io.minidote.server.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Failover;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.server.life.Obstacle;
+import io.minidote.server.life.Permits;
 import io.minidote.turn.PendingCall;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.minidote.runtime;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.SavedCodec;
-import io.minidote.server.Replica;
 import io.minidote.memory.ProcessMemory;
+import io.minidote.server.Replica;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;

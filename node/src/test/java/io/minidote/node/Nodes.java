@@ -37,7 +37,8 @@ public final class Nodes implements AutoCloseable {
     private final List<PeerAddress> addresses = new ArrayList<>();
     private final MemoryNetwork network = new MemoryNetwork();
     private final TreeMap<String, Node> running = new TreeMap<>();
-    private Configuration common = Configuration.defaults().with(Setting.LOG_SEGMENT_BYTES, 16L << 20);
+    private Configuration common =
+            Configuration.defaults().with(Setting.LOG_SEGMENT_BYTES, 16L << 20);
 
     public Nodes(Path folder, String... names) {
         this.folder = folder;

@@ -43,7 +43,8 @@ class RetiredSizesTest {
     @Test
     void theyAddLittleToKeysTheStatusAndAnIdleLink() throws IOException {
         var names = Stream.concat(Stream.of("a", "b"), VISITORS.stream()).toArray(String[]::new);
-        try (var nodes = new Nodes(folder, names).with(Setting.LOG_SEGMENT_BYTES, 1L << 20).openAll()) {
+        try (var nodes =
+                new Nodes(folder, names).with(Setting.LOG_SEGMENT_BYTES, 1L << 20).openAll()) {
             retireSixty(nodes);
         }
         var ports = ClusterTest.freePorts(2);

@@ -1,6 +1,5 @@
 package io.minidote.spring;
 
-import java.util.Base64;
 import static io.minidote.spring.Sessions.LOGIN;
 import static io.minidote.spring.Sessions.change;
 import static io.minidote.spring.Sessions.find;
@@ -16,6 +15,7 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

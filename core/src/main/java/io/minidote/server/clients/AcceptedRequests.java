@@ -7,15 +7,15 @@ import io.minidote.server.data.RoomQueue;
 import io.minidote.server.data.RoomQueue.Stage;
 import io.minidote.server.data.WriteCopies;
 import io.minidote.strong.StrongHandler;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// Decides when the requests before an [io.minidote.replica.Input.Fence] have run. Inside the replica they may still
-/// wait for a catch-up, for the end of a move's hold, or for the group of strong keys.
+/// Decides when the requests before an [io.minidote.replica.Input.Fence] have run. Inside the
+/// replica they may still wait for a catch-up, for the end of a move's hold, or for the group of
+/// strong keys.
 public final class AcceptedRequests {
     private record Settling(CallId id, BooleanSupplier haveRun) {}
 
@@ -27,7 +27,9 @@ public final class AcceptedRequests {
     private final List<Settling> settling = new ArrayList<>();
 
     public AcceptedRequests(
-            ReplicaOutput output, WriteCopies copies, ClientRequests requests,
+            ReplicaOutput output,
+            WriteCopies copies,
+            ClientRequests requests,
             StrongHandler strong,
             RoomQueue roomQueue) {
         this.output = output;

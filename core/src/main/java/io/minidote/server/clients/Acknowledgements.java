@@ -11,7 +11,6 @@ import io.minidote.server.exchange.Transfers;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.time.Times;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,7 +50,14 @@ public final class Acknowledgements {
     private VectorClock awaited = VectorClock.EMPTY;
     private long next;
 
-    public Acknowledgements(ReplicaId self, Settings settings, LifeState life, Times time, Contents data, Transfers exchange, ReplicaOutput output) {
+    public Acknowledgements(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Times time,
+            Contents data,
+            Transfers exchange,
+            ReplicaOutput output) {
         this.self = self;
         this.settings = settings;
         this.life = life;

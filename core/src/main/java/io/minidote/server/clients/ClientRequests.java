@@ -22,7 +22,6 @@ import io.minidote.state.View;
 import io.minidote.strong.StrongHandler;
 import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.Watches;
-
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,12 +75,23 @@ public final class ClientRequests {
     /// When old versions are looked at again.
     private Instant nextLook = Instant.MIN;
 
-
     /// The views of transactions past their timeout. Their clients may read on while there is room.
     private final List<WeakReference<Objects>> lapsed = new ArrayList<>();
 
     public ClientRequests(
-            ReplicaId self, Settings settings, LifeState life, Times time, Data data, ReplicaOutput output, Resources resources, WriteCopies copies, Watches watches, BlockedUpdates blockedUpdates, Writer writer, StrongHandler strong, FailoverHandler failover) {
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Times time,
+            Data data,
+            ReplicaOutput output,
+            Resources resources,
+            WriteCopies copies,
+            Watches watches,
+            BlockedUpdates blockedUpdates,
+            Writer writer,
+            StrongHandler strong,
+            FailoverHandler failover) {
         this.failover = failover;
         this.strong = strong;
         this.self = self;
@@ -254,8 +264,7 @@ public final class ClientRequests {
             output.reply(
                     watch.id(),
                     new Response.Busy(
-                            "limit.watches",
-                            watches.size() + " already watch objects here"));
+                            "limit.watches", watches.size() + " already watch objects here"));
         } else {
             watches.add(watch, data.published().membership(), output::emit);
         }
@@ -275,8 +284,7 @@ public final class ClientRequests {
         var view = data.published().lend();
         open.put(transaction, new OpenTransaction(view, time.steady()));
         output.replyNow(
-                begin.id(),
-                new Response.Opened(transaction, self, view, settings.openFor()));
+                begin.id(), new Response.Opened(transaction, self, view, settings.openFor()));
     }
 
     public void commit(Input.Commit commit) {
@@ -402,12 +410,8 @@ public final class ClientRequests {
         }
         data.reportExpired();
         blockedUpdates.late(time.steady()).forEach(writer::timeOut);
-        waitingForDelivered
-                .late(time.now())
-                .forEach(late -> late(late, data.delivered()));
-        waitingForPublished
-                .late(time.now())
-                .forEach(late -> late(late, data.published().clock()));
+        waitingForDelivered.late(time.now()).forEach(late -> late(late, data.delivered()));
+        waitingForPublished.late(time.now()).forEach(late -> late(late, data.published().clock()));
         var timeout = settings.openFor();
         for (var each = open.values().iterator(); each.hasNext(); ) {
             var transaction = each.next();
@@ -426,7 +430,6 @@ public final class ClientRequests {
         }
         endOld();
     }
-
 
     /// Ends the transactions that keep old versions of the data, if these take too much memory.
     private void endOld() {

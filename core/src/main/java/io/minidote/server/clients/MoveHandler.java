@@ -19,7 +19,6 @@ import io.minidote.strong.StrongHandler;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.BlockedUpdates;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -52,7 +51,15 @@ final class MoveHandler {
     /// The move for which nothing is left to do.
     private Move handled = Move.NONE;
 
-    MoveHandler(ReplicaId self, Times time, Contents data, ReplicaOutput output, WriteCopies copies, BlockedUpdates blockedUpdates, Writer writer, StrongHandler strong) {
+    MoveHandler(
+            ReplicaId self,
+            Times time,
+            Contents data,
+            ReplicaOutput output,
+            WriteCopies copies,
+            BlockedUpdates blockedUpdates,
+            Writer writer,
+            StrongHandler strong) {
         this.self = self;
         this.time = time;
         this.data = data;
@@ -127,20 +134,25 @@ final class MoveHandler {
             output.reply(held.remove().request().id(), new Response.Loading(Move.HELD));
         }
         if (move.hasMoved()) {
-            blockedUpdates
-                    .removeAll()
-                    .forEach(each -> output.reply(each.id(), moved(move)));
+            blockedUpdates.removeAll().forEach(each -> output.reply(each.id(), moved(move)));
         }
         if (move.isConfirmedBy(self)) {
             handled = move;
         } else if (mayConfirm(move)) {
-            writer.perform(Duty.once(Work.MAINTAIN, () -> confirmation(move))); } }
+            writer.perform(Duty.once(Work.MAINTAIN, () -> confirmation(move)));
+        }
+    }
 
-private Transaction confirmation(Move move) { var fact = move.last().orElseThrow().confirmed(data.nextDot());
-var add = new GrowOnlySet.Operation.Add(List.of(fact.write()));
-return new Transaction.Changes(List.of(new Effect<>(0, Move.KEY, add))); }
+    private Transaction confirmation(Move move) {
+        var fact = move.last().orElseThrow().confirmed(data.nextDot());
+        var add = new GrowOnlySet.Operation.Add(List.of(fact.write()));
+        return new Transaction.Changes(List.of(new Effect<>(0, Move.KEY, add)));
+    }
 
     private boolean mayConfirm(Move move) {
-        return move.takesWrites() || !writer.roomQueue.has(Stage.ADMITTED) && !strong.hasRequests() && copies.awaited().isEmpty();
+        return move.takesWrites()
+                || !writer.roomQueue.has(Stage.ADMITTED)
+                        && !strong.hasRequests()
+                        && copies.awaited().isEmpty();
     }
 }

@@ -48,7 +48,6 @@ import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
-
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -98,8 +97,9 @@ public final class Data implements Contents {
     /// with those that its view lacks.
     private boolean hasOldView;
 
-    /// The own events up to this one are [unopposed][io.minidote.execution.TransactionBuilder#markUnopposed]: a
-    /// transaction that lacks one of them may not begin.
+    /// The own events up to this one are
+    /// [unopposed][io.minidote.execution.TransactionBuilder#markUnopposed]: a transaction that
+    /// lacks one of them may not begin.
     private long unopposedUpTo;
 
     /// The dependencies of the latest of them.
@@ -115,7 +115,7 @@ public final class Data implements Contents {
     private boolean hasBegun;
 
     private boolean isSnapshotWanted;
-private long changedElements;
+    private long changedElements;
 
     private final OriginRuns originRuns;
     private final WriteCopies copies;
@@ -146,10 +146,13 @@ private long changedElements;
         this.joinedCluster = joinedCluster;
         var view = saved.view();
         lostWrites = new LostWrites(self, this::delivered);
-        state = new WorkingState(view, settings.dedup(), settings.release(), Optional.of(lostWrites));
+        state =
+                new WorkingState(
+                        view, settings.dedup(), settings.release(), Optional.of(lostWrites));
         originRuns = new OriginRuns(settings, knowledge, this);
         broadcast =
-                new CausalBroadcast<>(saved.heads(), this::read, originRuns, settings.limits().waitingBytes());
+                new CausalBroadcast<>(
+                        saved.heads(), this::read, originRuns, settings.limits().waitingBytes());
         Invariant.check(
                 broadcast.delivered().equals(view.clock()),
                 "the saved view has %s, its heads %s",
@@ -201,9 +204,11 @@ private long changedElements;
         return originRuns;
     }
 
-    public UnconfirmedExpiries unconfirmedExpiries() { return unconfirmedExpiries; }
+    public UnconfirmedExpiries unconfirmedExpiries() {
+        return unconfirmedExpiries;
+    }
 
-public HashChains chains() {
+    public HashChains chains() {
         return outbox.chains;
     }
 
@@ -234,7 +239,11 @@ public HashChains chains() {
                         ? ExpiryFront.at(now)
                         : state.expiryIndex()
                                 .keys()
-                                .advance(expiredUpTo, now, ExpiryIndex.STEP, (key, _) -> blockedUpdates.expired(key));
+                                .advance(
+                                        expiredUpTo,
+                                        now,
+                                        ExpiryIndex.STEP,
+                                        (key, _) -> blockedUpdates.expired(key));
     }
 
     /// See [KeyChangeFeed#want].
@@ -252,7 +261,8 @@ public HashChains chains() {
         outbox.persisted(appends);
     }
 
-    /// Makes the unopposed events stable: their objects already lack the metadata for concurrent ones.
+    /// Makes the unopposed events stable: their objects already lack the metadata for concurrent
+    /// ones.
     public void stabilizeUnopposed() {
         if (unopposedUpTo > knowledge.stable().get(self)) {
             knowledge.merge(unopposedAfter.with(self, unopposedUpTo));
@@ -284,11 +294,18 @@ public HashChains chains() {
     }
 
     /// Asks for a snapshot at the end of this step.
-public void wantSnapshot() { isSnapshotWanted = true; }
+    public void wantSnapshot() {
+        isSnapshotWanted = true;
+    }
 
-public void saveIfWanted() { if (isSnapshotWanted) { isSnapshotWanted = false; outbox.hold(new Action.Save(saved())); } }
+    public void saveIfWanted() {
+        if (isSnapshotWanted) {
+            isSnapshotWanted = false;
+            outbox.hold(new Action.Save(saved()));
+        }
+    }
 
-/// The held actions of this step leave together.
+    /// The held actions of this step leave together.
     public void endBatch() {
         outbox.endBatch();
     }
@@ -349,11 +366,12 @@ public void saveIfWanted() { if (isSnapshotWanted) { isSnapshotWanted = false; o
     /// The whole state, up to the latest append.
     public SavedState saved() {
         outbox.timeMarker.beforeSnapshot();
-        return new SavedState(outbox.appended(), view(), heads(), time.last(), outbox.chains.ends());
+        return new SavedState(
+                outbox.appended(), view(), heads(), time.last(), outbox.chains.ends());
     }
 
-    /// Returns [io.minidote.server.time.Times#expiry]. If that has gone back, it first reports the content that returns to
-    /// all parts that report changes.
+    /// Returns [io.minidote.server.time.Times#expiry]. If that has gone back, it first reports the
+    /// content that returns to all parts that report changes.
     HybridTime followExpiry() {
         var now = time.expiry();
         var setback =
@@ -428,9 +446,7 @@ public void saveIfWanted() { if (isSnapshotWanted) { isSnapshotWanted = false; o
         }
     }
 
-
-
-// --- figures
+    // --- figures
 
     /// The number of elements that all replayed and logged transactions have changed.
     public long changedElements() {
@@ -450,8 +466,6 @@ public void saveIfWanted() { if (isSnapshotWanted) { isSnapshotWanted = false; o
     public Status.Lost lost() {
         return new Status.Lost(lostWrites.count(), lostWrites.latest());
     }
-
-    
 
     // --- contents
 
@@ -515,49 +529,77 @@ public void saveIfWanted() { if (isSnapshotWanted) { isSnapshotWanted = false; o
     }
 
     @Override
-public Membership membership() { return state.membership(); }
+    public Membership membership() {
+        return state.membership();
+    }
 
-@Override
-public NavigableMap<ReplicaId, Head> heads() { return broadcast.heads(); }
+    @Override
+    public NavigableMap<ReplicaId, Head> heads() {
+        return broadcast.heads();
+    }
 
-@Override
-public Head head(ReplicaId origin) { return broadcast.head(origin); }
+    @Override
+    public Head head(ReplicaId origin) {
+        return broadcast.head(origin);
+    }
 
-@Override
-public VectorClock taken() { return broadcast.taken(); }
+    @Override
+    public VectorClock taken() {
+        return broadcast.taken();
+    }
 
-@Override
-public View published() { return outbox.published(); }
+    @Override
+    public View published() {
+        return outbox.published();
+    }
 
-@Override
-public boolean hasListed() { return outbox.hasListed(); }
+    @Override
+    public boolean hasListed() {
+        return outbox.hasListed();
+    }
 
-@Override
-public long sendableBytes() { return outbox.sendableBytes(); }
+    @Override
+    public long sendableBytes() {
+        return outbox.sendableBytes();
+    }
 
-@Override
-public boolean isAlone() { return state.isAlone(); }
+    @Override
+    public boolean isAlone() {
+        return state.isAlone();
+    }
 
-@Override
-public int level() { return state.level(); }
+    @Override
+    public int level() {
+        return state.level();
+    }
 
-@Override
-public Upgrade upgrade() { return state.upgrade(); }
+    @Override
+    public Upgrade upgrade() {
+        return state.upgrade();
+    }
 
-@Override
-public StrongKeys strong() { return state.strong(); }
+    @Override
+    public StrongKeys strong() {
+        return state.strong();
+    }
 
-@Override
-public Move move() { return state.move(); }
+    @Override
+    public Move move() {
+        return state.move();
+    }
 
-@Override
-public Folds folds() { return state.folds(); }
+    @Override
+    public Folds folds() {
+        return state.folds();
+    }
 
-@Override
-public RememberedReplies answers() { return state.answers(); }
+    @Override
+    public RememberedReplies answers() {
+        return state.answers();
+    }
 
-@Override
-public long weight() { return state.weight(); }
-
-
+    @Override
+    public long weight() {
+        return state.weight();
+    }
 }

@@ -2,9 +2,8 @@ package io.minidote.server.data;
 
 import io.minidote.server.life.Work;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Background work that ends in transactions of this replica. A duty only returns them:
 /// [Issuer#perform] decides whether they may be issued.

@@ -10,7 +10,6 @@ import io.minidote.replica.Settings;
 import io.minidote.server.life.Work;
 import io.minidote.state.Location;
 import io.minidote.transaction.Announcement;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +24,6 @@ final class EvictionPolicies implements Duty {
     private final ReplicaId self;
     private final Settings settings;
     private final Contents data;
-    
 
     /// The policy of each member's latest eviction in a Redis database.
     private final Map<ReplicaId, String> observed = new TreeMap<>();
@@ -36,26 +34,31 @@ final class EvictionPolicies implements Duty {
         this.self = self;
         this.settings = settings;
         this.data = data;
-        
     }
 
+    @Override
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
+
+    /// Whether the members know another policy.
+    @Override
+    public boolean look() {
+        var announced = data.upgrade().policies();
+        var own = settings.eviction().policyOfDatabases();
+        return (own != EvictionPolicy.NOEVICTION || !announced.isEmpty())
+                && !own.toString().equals(announced.get(self))
+                && settings.release().announces();
+    }
 
     @Override
-public Work needs() { return Work.MAINTAIN; }
+    public Due next() {
+        var before = data.get(Upgrade.key(self));
+        var own = settings.eviction().policyOfDatabases().toString();
+        return new Due(AnnouncedSetting.EVICTION_POLICY.announcement(self, before, own));
+    }
 
-/// Whether the members know another policy.
-@Override
-public boolean look() {
-var announced = data.upgrade().policies();
-var own = settings.eviction().policyOfDatabases();
-return (own != EvictionPolicy.NOEVICTION || !announced.isEmpty()) && !own.toString().equals(announced.get(self)) && settings.release().announces(); }
-
-@Override
-public Due next() { var before = data.get(Upgrade.key(self));
-var own = settings.eviction().policyOfDatabases().toString();
-return new Due(AnnouncedSetting.EVICTION_POLICY.announcement(self, before, own)); }
-
-/// Counts the eviction of a peer.
+    /// Counts the eviction of a peer.
     void evicted(ReplicaId origin, Announcement message, List<Location> keys) {
         evictedByPeers += keys.size();
         if (!keys.isEmpty() && keys.getFirst().bucket().integer().isPresent()) {

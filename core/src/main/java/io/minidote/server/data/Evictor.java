@@ -29,8 +29,6 @@ import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the data within its memory: admits changes, and evicts keys as `maxmemory-policy` says.
 ///
@@ -119,7 +118,15 @@ public final class Evictor {
     private Instant nextSearch = Instant.MIN;
     private Instant nextLook = Instant.MIN;
 
-    Evictor(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Known knowledge, Data data, Writer writer) {
+    Evictor(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Data data,
+            Writer writer) {
         this.self = self;
         this.life = life;
         this.peers = peers;
@@ -401,8 +408,7 @@ public final class Evictor {
                             time.expiry(),
                             (key, slot) ->
                                     !spared.contains(key)
-                                            && !data.strong()
-                                                    .covers(key.bucket(), key.key())
+                                            && !data.strong().covers(key.bucket(), key.key())
                                             && (mayLeave
                                                     || slot.isSlowToReset()
                                                     || remains.freesAtOnce(key, slot)));
@@ -436,8 +442,7 @@ public final class Evictor {
         data.keyChangeFeed.evicting(false);
         isEvicting = false;
         if (hasPeers || data.hasOldView()) {
-            keys.subList(0, removed)
-                    .forEach(key -> remains.add(key, self, data.delivered()));
+            keys.subList(0, removed).forEach(key -> remains.add(key, self, data.delivered()));
         }
         return removed;
     }

@@ -30,7 +30,6 @@ import io.minidote.state.Slot;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -159,7 +158,14 @@ public final class ExpiryCollector implements ExpiredKeys {
     /// Whether that view has left expired keys unreported. A snapshot may have counted them since.
     private boolean isBehind;
 
-    public ExpiryCollector(Settings settings, LifeState life, Presence peers, Times time, Known knowledge, Data data, Writer writer) {
+    public ExpiryCollector(
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Data data,
+            Writer writer) {
         this.settings = settings;
         this.life = life;
         this.peers = peers;
@@ -184,7 +190,9 @@ public final class ExpiryCollector implements ExpiredKeys {
             data.strong()
                     .group()
                     .ifPresent(group ->
-                            knowledge.island().ifPresent(island -> findUndeliverable(group, island)));
+                            knowledge
+                                    .island()
+                                    .ifPresent(island -> findUndeliverable(group, island)));
         }
         if (index().isEmpty()) {
             coming.clear();
@@ -253,8 +261,7 @@ public final class ExpiryCollector implements ExpiredKeys {
 
     /// The group changes no key before its rule is in force.
     private boolean isStrong(Expired expired) {
-        return data.strong()
-                .isInForce(expired.location().bucket(), expired.location().key());
+        return data.strong().isInForce(expired.location().bucket(), expired.location().key());
     }
 
     @Override
@@ -264,10 +271,7 @@ public final class ExpiryCollector implements ExpiredKeys {
         }
         hasStrong = false;
         var most =
-                Math.clamp(
-                        (long) STRONG_ROUNDS * settings.expiring().keys(),
-                        1,
-                        Integer.MAX_VALUE);
+                Math.clamp((long) STRONG_ROUNDS * settings.expiring().keys(), 1, Integer.MAX_VALUE);
         return find(millis, most).stream().filter(this::isStrong).toList();
     }
 
@@ -275,8 +279,7 @@ public final class ExpiryCollector implements ExpiredKeys {
     public void removed(List<Expired> expired) {
         count(
                 expired.stream()
-                        .filter(each ->
-                                !data.state.slot(each.location()).isOver(time.expiry()))
+                        .filter(each -> !data.state.slot(each.location()).isOver(time.expiry()))
                         .toList());
         hasStrong = true;
         nextSearch = Instant.MIN;
@@ -290,17 +293,10 @@ public final class ExpiryCollector implements ExpiredKeys {
     private List<Expired> find(long millis, int most) {
         // Others may have told later times by a wrong clock. Until the switch of a move, the old
         // database decides what has expired.
-        var now =
-                data.state.isFilling()
-                        ? 0
-                        : ExpiryHold.limit(data.get(ExpiryHold.KEY), millis);
+        var now = data.state.isFilling() ? 0 : ExpiryHold.limit(data.get(ExpiryHold.KEY), millis);
         var expired =
                 expired(
-                        Math.min(
-                                now,
-                                Math.min(
-                                        reached.time().millis(),
-                                        knowledge.time().millis())),
+                        Math.min(now, Math.min(reached.time().millis(), knowledge.time().millis())),
                         most);
         if (expired.isEmpty() && more && !time.isInDoubt()) {
             more = false;
@@ -457,7 +453,8 @@ public final class ExpiryCollector implements ExpiredKeys {
             var head = data.head(group);
             undeliverable = head.after().with(group, head.counter());
         }
-        if (known.covers(data.delivered()) ) { writer.perform(Duty.once(Work.MAINTAIN, () -> new Transaction.Changes(List.of())));
+        if (known.covers(data.delivered())) {
+            writer.perform(Duty.once(Work.MAINTAIN, () -> new Transaction.Changes(List.of())));
         }
     }
 
@@ -483,7 +480,6 @@ public final class ExpiryCollector implements ExpiredKeys {
                 forgotten);
     }
 
-
     /// Checks deferred removals again: the silent members may have received the content meanwhile.
     private void resume() {
         isResuming = index().keys().resume(ExpiryIndex.STEP);
@@ -495,19 +491,20 @@ public final class ExpiryCollector implements ExpiredKeys {
     private void look() {
         var delay = settings.expiring().delay();
         if (coming.isEmpty()
-                || !time
-                        .steady()
+                || !time.steady()
                         .isBefore(coming.getLast().at().plus(Durations.fraction(delay, NOTES)))) {
             index().leftovers().begin(data.delivered());
-            
+
             coming.add(
                     new Reached(
-                            time.steady(), knowledge.time(), knowledge.stable(), knowledge.island()));
+                            time.steady(),
+                            knowledge.time(),
+                            knowledge.stable(),
+                            knowledge.island()));
         }
         var turn = peers.turn() + 1;
         while (!coming.isEmpty()
-                && !time
-                        .steady()
+                && !time.steady()
                         .isBefore(coming.element().at().plus(Durations.times(delay, turn)))) {
             reached = coming.remove();
             more = reached.island().isPresent();

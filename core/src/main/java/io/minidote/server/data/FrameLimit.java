@@ -6,7 +6,6 @@ import io.minidote.membership.Upgrade;
 import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
-
 import java.util.Optional;
 
 /// The maximum length of this replica's frames, and the refusals of longer ones.
@@ -83,8 +82,7 @@ public final class FrameLimit {
     ///
     /// @param removes whether it only removes data
     public long mostBytes(boolean removes) {
-        return Math.min(
-                mostBytes(), data.roomForRemoval() - (removes ? 0 : data.outbox.reserve()));
+        return Math.min(mostBytes(), data.roomForRemoval() - (removes ? 0 : data.outbox.reserve()));
     }
 
     /// The refusal of a frame that is longer than that.

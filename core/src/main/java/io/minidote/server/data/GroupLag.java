@@ -2,7 +2,6 @@ package io.minidote.server.data;
 
 import io.minidote.broadcast.Head;
 import io.minidote.clock.HybridTime;
-
 import java.time.Duration;
 
 /// The most that the time of the group of strong keys is behind the stamps of its entries.

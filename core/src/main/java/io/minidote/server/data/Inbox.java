@@ -15,15 +15,14 @@ import io.minidote.execution.Parts;
 import io.minidote.replica.Settings;
 import io.minidote.server.time.Time;
 import io.minidote.transaction.Transaction;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// The way of the peers' transactions into the [Data]. They are _taken in_, wait for those that they
-/// depend on, and are then delivered. Nothing here gives out a dot.
+/// The way of the peers' transactions into the [Data]. They are _taken in_, wait for those that
+/// they depend on, and are then delivered. Nothing here gives out a dot.
 public final class Inbox {
 
     private final Data data;

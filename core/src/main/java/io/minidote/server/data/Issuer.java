@@ -2,18 +2,18 @@ package io.minidote.server.data;
 
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
-
 import java.util.Optional;
 
 /// Makes transactions of this replica that no client has drafted. This is the only way to new dots
 /// beside the requests of the [Writer].
 public interface Issuer {
 
-    /// Issues the transactions of a duty, as far as the life of the replica permits them and the log
-/// has room.
-void perform(Duty duty);
+    /// Issues the transactions of a duty, as far as the life of the replica permits them and the
+    /// log has room.
+    void perform(Duty duty);
 
-/// Commits a transaction that answers an operator or a peer. If there is no room, the caller tries again later.
+    /// Commits a transaction that answers an operator or a peer. If there is no room, the caller
+    /// tries again later.
     ///
     /// @return the reason if it was refused
     Optional<Response> issue(Transaction transaction);

@@ -3,10 +3,10 @@ package io.minidote.server.data;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
-
 import java.util.List;
 
-/// Loads the keys of coming updates into the processor's cache together, so that their misses overlap.
+/// Loads the keys of coming updates into the processor's cache together, so that their misses
+/// overlap.
 public final class KeyPrefetch {
 
     /// The keys of a batch with up to this number of updates are fetched with those of other
@@ -32,7 +32,12 @@ public final class KeyPrefetch {
     }
 
     /// Fetches the keys of a batch that [#fetchEach] has left out.
-    public void fetch(Batch batch) { if (batch.size() > FEW) { expect(batch); data.state.fetch(); } }
+    public void fetch(Batch batch) {
+        if (batch.size() > FEW) {
+            expect(batch);
+            data.state.fetch();
+        }
+    }
 
     private void expect(Batch batch) {
         for (var i = 0; i < batch.size(); i++) {
@@ -46,5 +51,4 @@ public final class KeyPrefetch {
             data.state.expect(key.get().bucket(), key.get().key());
         }
     }
-
 }

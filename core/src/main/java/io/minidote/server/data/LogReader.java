@@ -13,7 +13,6 @@ import io.minidote.state.LostWrites;
 import io.minidote.state.Objects;
 import io.minidote.state.StablePoint;
 import io.minidote.transaction.Transaction;
-
 import java.util.List;
 
 /// Brings the data of a saved state up to the end of the log, before the first step.
@@ -28,7 +27,13 @@ public final class LogReader {
 
     private int batches;
 
-    public LogReader(ReplicaId self, Time time, Knowledge knowledge, Data data, Evictor evictor, ExpiryCollector expiryCollector) {
+    public LogReader(
+            ReplicaId self,
+            Time time,
+            Knowledge knowledge,
+            Data data,
+            Evictor evictor,
+            ExpiryCollector expiryCollector) {
         this.self = self;
         this.time = time;
         this.knowledge = knowledge;
@@ -49,7 +54,7 @@ public final class LogReader {
         return data.state.objects();
     }
 
-        /// Applies the next frame of the log.
+    /// Applies the next frame of the log.
     ///
     /// @return its transaction, or why it is malformed
     public Decoded<Tagged<Transaction>> replay(Frame frame) {
@@ -81,8 +86,7 @@ public final class LogReader {
 
     private void replay(Tagged<Transaction> logged) {
         var tagged = Parts.assemble(data.state, logged);
-        Invariant.check(
-                !data.hasBegun(), "%s was replayed after the first step", tagged.first());
+        Invariant.check(!data.hasBegun(), "%s was replayed after the first step", tagged.first());
         data.broadcast.deliver(tagged);
         data.lostWrites.beginReplay(tagged.last());
         data.state.apply(tagged, data.changedObjects);
@@ -115,6 +119,4 @@ public final class LogReader {
             expiryCollector.forgetUndone(point.group(), point.knownInGroup());
         }
     }
-
-
 }

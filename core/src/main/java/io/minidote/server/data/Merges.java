@@ -11,9 +11,8 @@ import io.minidote.server.time.Time;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
-import org.jspecify.annotations.Nullable;
-
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The changes of the [Data] that are no transactions: merged states, and folds of retired origins.
 public final class Merges {

@@ -12,7 +12,6 @@ import io.minidote.membership.RunRecords;
 import io.minidote.replica.Settings;
 import io.minidote.server.knowledge.Known;
 import io.minidote.transaction.Transaction;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -121,7 +121,8 @@ public final class Outbox {
         persisted++;
     }
 
-    /// True if nothing waits for the disk, or for the end of a [io.minidote.server.exchange.PushPause].
+    /// True if nothing waits for the disk, or for the end of a
+    /// [io.minidote.server.exchange.PushPause].
     public boolean isEmpty() {
         return held.isEmpty() && holding.isEmpty() && unsent.isEmpty();
     }

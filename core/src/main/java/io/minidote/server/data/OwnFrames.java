@@ -9,10 +9,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
 import io.minidote.codec.FrameCodec;
 import io.minidote.transaction.Transaction;
-
 import java.util.Optional;
 
-/// Encodes the transactions of this replica: whole for the log, and brief for peers if that is shorter.
+/// Encodes the transactions of this replica: whole for the log, and brief for peers if that is
+/// shorter.
 final class OwnFrames {
 
     /// Up to this number of replicas the brief form of a transaction saves nothing.
@@ -20,7 +20,6 @@ final class OwnFrames {
 
     private final ReplicaId self;
     private final Data data;
-
 
     OwnFrames(ReplicaId self, Data data) {
         this.self = self;
@@ -56,5 +55,4 @@ final class OwnFrames {
     private VectorClock past(Dot dot) {
         return data.broadcast.past(dot).orElseThrow();
     }
-
 }

@@ -15,10 +15,9 @@ import io.minidote.server.time.Time;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Logs a copy or a removal that exceeds `limit.transaction` in [Parts], all in one step.
 ///
@@ -128,17 +127,29 @@ public final class PartsWriter implements Duty {
         data.applied(tagged, own);
     }
 
-// --- the parts of a transaction that a crash has interrupted
+    // --- the parts of a transaction that a crash has interrupted
 
-@Override
-public Work needs() { return Work.MAINTAIN; }
+    @Override
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
 
-@Override
-public boolean look() { return mayHaveLeftOver; }
+    @Override
+    public boolean look() {
+        return mayHaveLeftOver;
+    }
 
-@Override
-public @Nullable Due next() { if (Parts.exist(data.state, self)) { return new Due(new Transaction.Assembled(0), 1, this::dropLeftOver); }
-dropLeftOver(); return null; }
+    @Override
+    public @Nullable Due next() {
+        if (Parts.exist(data.state, self)) {
+            return new Due(new Transaction.Assembled(0), 1, this::dropLeftOver);
+        }
+        dropLeftOver();
+        return null;
+    }
 
-private void dropLeftOver() { var _ = Parts.take(data.state, self); mayHaveLeftOver = false; }
+    private void dropLeftOver() {
+        var _ = Parts.take(data.state, self);
+        mayHaveLeftOver = false;
+    }
 }

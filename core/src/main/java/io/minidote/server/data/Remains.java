@@ -11,7 +11,6 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.server.time.Times;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

@@ -7,7 +7,6 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.server.time.Times;
 import io.minidote.transaction.RequestRecord;
-
 import java.util.Optional;
 
 /// Recognizes the repetition of a request with an id, and makes the record that remembers its
@@ -20,7 +19,12 @@ public final class RequestIds {
     private final WriteCopies copies;
     private final SharedTransaction shared;
 
-    RequestIds(Times time, Data data, ReplicaOutput output, WriteCopies copies, SharedTransaction shared) {
+    RequestIds(
+            Times time,
+            Data data,
+            ReplicaOutput output,
+            WriteCopies copies,
+            SharedTransaction shared) {
         this.time = time;
         this.data = data;
         this.output = output;
@@ -34,10 +38,7 @@ public final class RequestIds {
     ///
     /// @return whether the request is answered
     public boolean answerAgain(CallId id, Intent intent) {
-        var known =
-                intent.facts()
-                        .request()
-                        .flatMap(request -> request.outcomeIn(data.answers()));
+        var known = intent.facts().request().flatMap(request -> request.outcomeIn(data.answers()));
         known.ifPresent(outcome -> {
             if (outcome instanceof Intent.Outcome.Done(var first)) {
                 copies.require(id);
@@ -73,8 +74,6 @@ public final class RequestIds {
 
     /// The weight that a record adds to the data.
     long growth(Optional<RequestRecord> once) {
-        return once.isEmpty()
-                ? 0
-                : data.state.growth(once.get(), data.nextDot(), time.last());
+        return once.isEmpty() ? 0 : data.state.growth(once.get(), data.nextDot(), time.last());
     }
 }

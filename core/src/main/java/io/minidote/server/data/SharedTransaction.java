@@ -23,19 +23,18 @@ import io.minidote.server.time.Time;
 import io.minidote.state.View;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The open transaction of this replica, which the requests of a step share.
 ///
 /// Much of what a small update costs is its transaction: clocks, a frame in the log and in the
 /// messages to peers, an entry in the history of changes. So requests share one, each with a
-/// [section][io.minidote.transaction.Sections] in which it has the result that it has alone. All become visible together,
-/// as a step is published as a whole anyway.
+/// [section][io.minidote.transaction.Sections] in which it has the result that it has alone. All
+/// become visible together, as a step is published as a whole anyway.
 ///
 /// The clock of a reply covers no later change of its keys, so such a change begins the next
 /// transaction. The updates of a batch have one reply, and may follow each other at one key.
@@ -82,7 +81,15 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     /// Whether [#out] has grown too large to be kept.
     private boolean isLarge;
 
-    SharedTransaction(ReplicaId self, Settings settings, Time time, Known knowledge, Data data, ReplicaOutput output, Writer writer, Surroundings surroundings) {
+    SharedTransaction(
+            ReplicaId self,
+            Settings settings,
+            Time time,
+            Known knowledge,
+            Data data,
+            ReplicaOutput output,
+            Writer writer,
+            Surroundings surroundings) {
         this.self = self;
         this.settings = settings;
         this.time = time;
@@ -101,15 +108,9 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         var at = open == null ? begin(view) : open;
         var builder =
                 new TransactionBuilder(
-                        data.state,
-                        surroundings,
-                        view,
-                        at.frame().next(),
-                        at.now(),
-                        time.latest());
+                        data.state, surroundings, view, at.frame().next(), at.now(), time.latest());
         builder.markUnopposed(at.unopposed());
-        builder.markNewValues(
-                settings.expiring().mayLackLives(knowledge.time(), at.now()));
+        builder.markNewValues(settings.expiring().mayLackLives(knowledge.time(), at.now()));
         if (isShared) {
             builder.share(this, at.frame().dots());
         }
@@ -119,8 +120,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private Open begin(@Nullable View view) {
         var first = data.nextDot();
         var after = data.delivered();
-        var start =
-                new Stamp(first, first, view == null ? after : view.clock(), time.next());
+        var start = new Stamp(first, first, view == null ? after : view.clock(), time.next());
         if (view != null) {
             Invariant.check(
                     after.covers(view.clock()) && view.clock().covers(knowledge.stable()),
@@ -136,8 +136,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         out.limit(settings.limits().transactionBytes() + BEYOND);
         open =
                 new Open(
-                        new GrowingFrame(
-                                start, after, data.head(self), true, out),
+                        new GrowingFrame(start, after, data.head(self), true, out),
                         now,
                         isUnopposed ? after.with(self, Long.MAX_VALUE) : VectorClock.EMPTY,
                         new ArrayList<>());
@@ -261,7 +260,10 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         used.clear();
         if (!at.frame().isEmpty()) {
             var tagged = at.frame().transaction();
-            commit(tagged, writer.frames.own(tagged, at.frame().end(tagged)), !at.unopposed().isEmpty());
+            commit(
+                    tagged,
+                    writer.frames.own(tagged, at.frame().end(tagged)),
+                    !at.unopposed().isEmpty());
         }
         if (isLarge) {
             isLarge = false;

@@ -4,7 +4,6 @@ import io.minidote.clock.HybridTime;
 import io.minidote.replica.Action;
 import io.minidote.server.time.MachineClocks;
 import io.minidote.state.TimeMark;
-
 import java.time.Instant;
 
 /// Emits the [TimeMark]s of the log. Timestamps nearly always tell when a frame was appended, so

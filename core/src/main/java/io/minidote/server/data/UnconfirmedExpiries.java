@@ -17,13 +17,12 @@ import io.minidote.server.time.Times;
 import io.minidote.state.Slot;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a clock that no majority has confirmed from destroying content at other replicas.
 ///
@@ -54,7 +53,8 @@ public final class UnconfirmedExpiries {
     /// The latest time of day that each peer has reported in this run.
     private final Map<ReplicaId, Instant> reported = new TreeMap<>();
 
-    UnconfirmedExpiries(ReplicaId self, Settings settings, Times time, Known knowledge, Contents data) {
+    UnconfirmedExpiries(
+            ReplicaId self, Settings settings, Times time, Known knowledge, Contents data) {
         this.self = self;
         this.settings = settings;
         this.time = time;
@@ -79,8 +79,7 @@ public final class UnconfirmedExpiries {
     }
 
     private @Nullable Recorded unstable() {
-        if (recorded != null
-                && recorded.counter() <= knowledge.stable().get(self)) {
+        if (recorded != null && recorded.counter() <= knowledge.stable().get(self)) {
             recorded = null;
         }
         return recorded;
@@ -88,9 +87,7 @@ public final class UnconfirmedExpiries {
 
     /// The record that has to be issued before a drafted request, if there is one.
     public Optional<Transaction> recordBefore(TransactionBuilder request) {
-        if (time.isAgreed()
-                || !changesExpired(request)
-                || data.isAlone()) {
+        if (time.isAgreed() || !changesExpired(request) || data.isAlone()) {
             return Optional.empty();
         }
         var latest = unstable();
@@ -119,8 +116,7 @@ public final class UnconfirmedExpiries {
     public void heard(ReplicaId peer, PeerMessage.TimeOfDay theirs) {
         reported.put(peer, theirs.agreed().orElse(theirs.clock()));
         reported.keySet().removeIf(data.membership()::isForgotten);
-        if (recorded != null
-                && recorded.counter() <= knowledge.reported(peer).get(self)) {
+        if (recorded != null && recorded.counter() <= knowledge.reported(peer).get(self)) {
             recorded = null; // the updates have left, so nothing is left to prevent
         }
     }
@@ -131,8 +127,7 @@ public final class UnconfirmedExpiries {
         var latest = unstable();
         return latest != null
                         && isFarAfter(latest.time(), time.ofDay())
-                        && data.membership().hubs().stream()
-                                .anyMatch(hub -> !hub.equals(self))
+                        && data.membership().hubs().stream().anyMatch(hub -> !hub.equals(self))
                 ? Optional.of(latest.time())
                 : Optional.empty();
     }

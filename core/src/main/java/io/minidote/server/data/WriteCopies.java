@@ -12,8 +12,6 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -25,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Enforces the [CopyRule]: holds the reply to an update until enough members have reported its
 /// clock, and refuses updates while too few members could do so.
@@ -67,7 +66,13 @@ public final class WriteCopies {
     private long refused;
     private long unknown;
 
-    WriteCopies(ReplicaId self, LifeState life, Presence peers, Times time, Known knowledge, Data data) {
+    WriteCopies(
+            ReplicaId self,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Data data) {
         this.self = self;
         this.life = life;
         this.peers = peers;
@@ -98,8 +103,7 @@ public final class WriteCopies {
     public void tick() {
         if (isStarting && life.may(Work.WRITE)) {
             if (startEnds.equals(Instant.MAX)) {
-                startEnds =
-                        time.steady().plus(Collections.min(List.of(START, rule.timeout())));
+                startEnds = time.steady().plus(Collections.min(List.of(START, rule.timeout())));
             }
             isStarting = time.steady().isBefore(startEnds) && !isEnough(reachable());
         }

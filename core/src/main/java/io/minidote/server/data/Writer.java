@@ -40,8 +40,6 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.BlockedUpdates;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -49,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Makes this replica's own transactions: runs the intents of clients, refuses a transaction that
 /// exceeds a limit, and applies and logs the others.
@@ -82,7 +81,6 @@ public final class Writer implements Issuer {
     /// Never sent: the request is made again, with dots left to its parts.
     private static final Response NEEDS_PARTS = new Response.Refused("too long for one frame");
 
-
     /// A committed interactive transaction that is not published yet.
     ///
     /// @param counter its last event
@@ -100,7 +98,7 @@ public final class Writer implements Issuer {
     private final RightsDemand rightsDemand;
     private final Deque<Committing> committing = new ArrayDeque<>();
     private final SharedTransaction shared;
-final OwnFrames frames;
+    final OwnFrames frames;
     private final Supplier<StrongPath> strong;
     public final RequestIds ids;
     public final FrameLimit limit;
@@ -121,7 +119,18 @@ final OwnFrames frames;
 
     /// @param strong gives the path of strong keys, which is made later, because it uses the writer
     public Writer(
-            ReplicaId self, Settings settings, LifeState life, Presence peers, Time time, Known knowledge, Data data, ReplicaOutput output, Resources resources, WriteCopies copies, RightsDemand rightsDemand, Supplier<Shareholder> shareholder,
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Time time,
+            Known knowledge,
+            Data data,
+            ReplicaOutput output,
+            Resources resources,
+            WriteCopies copies,
+            RightsDemand rightsDemand,
+            Supplier<Shareholder> shareholder,
             Supplier<StrongPath> strong) {
         this.self = self;
         this.settings = settings;
@@ -134,9 +143,16 @@ final OwnFrames frames;
         this.rightsDemand = rightsDemand;
         this.strong = strong;
         frames = new OwnFrames(self, data);
-limit = new FrameLimit(self, settings, data);
+        limit = new FrameLimit(self, settings, data);
         shared =
-                new SharedTransaction(self, settings, time, knowledge, data, output, this,
+                new SharedTransaction(
+                        self,
+                        settings,
+                        time,
+                        knowledge,
+                        data,
+                        output,
+                        this,
                         new Surroundings(
                                 data.watches::touched,
                                 shareholder,
@@ -191,8 +207,7 @@ limit = new FrameLimit(self, settings, data);
 
     /// Drops the entries of [#committing] that a view shows.
     public void afterPublish(View view) {
-        while (!committing.isEmpty()
-                && committing.peek().counter() <= view.clock().get(self)) {
+        while (!committing.isEmpty() && committing.peek().counter() <= view.clock().get(self)) {
             committing.remove();
         }
     }
@@ -302,9 +317,7 @@ limit = new FrameLimit(self, settings, data);
     /// Tries the blocked updates whose objects have changed. It follows each update, so that the
     /// next one can't take an element before them.
     public void serveBlocked() {
-        if (data.blockedUpdates.size() > 0
-                && !life.hasEnded()
-                && data.move().takesWrites()) {
+        if (data.blockedUpdates.size() > 0 && !life.hasEnded() && data.move().takesWrites()) {
             if (roomQueue.admits(Stage.BLOCKED)) {
                 data.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
             } else if (!roomQueue.has(Stage.BLOCKED)) {
@@ -395,8 +408,7 @@ limit = new FrameLimit(self, settings, data);
         if (resources.shortage().end()) {
             return Optional.empty();
         }
-        if (data.move().isReadOnly(self.name())
-                && mayChangeKeys(builder, intent)) {
+        if (data.move().isReadOnly(self.name()) && mayChangeKeys(builder, intent)) {
             outcome = new Intent.Outcome.Refused(Move.READ_ONLY);
         } else if (data.state.isImporting(builder.time())
                 && !builder.isImport()
@@ -482,8 +494,7 @@ limit = new FrameLimit(self, settings, data);
     ///
     /// @return false if it is not answered, because it needs parts
     private boolean commit(CallId id, TransactionBuilder builder, Intent intent, Object result) {
-        var need =
-                copies.rule().isLocal() ? CopyNeed.NEVER : intent.facts().copyNeed(builder);
+        var need = copies.rule().isLocal() ? CopyNeed.NEVER : intent.facts().copyNeed(builder);
         var _ = builder.end();
         var once = ids.record(intent, result, builder);
         var needsCopies =
@@ -619,10 +630,6 @@ limit = new FrameLimit(self, settings, data);
         shared.updated(id, result);
     }
 
-
-
-
-
     /// Whether every member can read these effects. Transactions use new ones only where
     /// `Writing#level` permits; this is for what was not decided there, such as the updates of an
     /// earlier replica of this node that are reissued.
@@ -650,9 +657,7 @@ limit = new FrameLimit(self, settings, data);
         if (!life.may(Work.ISSUE)) {
             return Optional.of(life.loading());
         }
-        var tagged =
-                data.broadcast.tag(
-                        self, dots, data.delivered(), time.next(), transaction);
+        var tagged = data.broadcast.tag(self, dots, data.delivered(), time.next(), transaction);
         var own = frames.encode(tagged);
         // Membership changes may use the reserve: without a forgotten member the log can be pruned.
         var refusal = limit.refuse(own.whole(), !(transaction instanceof Transaction.Reissued));
@@ -669,16 +674,22 @@ limit = new FrameLimit(self, settings, data);
         data.applied(tagged, own);
     }
 
-/// The working state, for drafts that change nothing: those of a leader and of a reissue.
-public WorkingState basis() { return data.state; }
+    /// The working state, for drafts that change nothing: those of a leader and of a reissue.
+    public WorkingState basis() {
+        return data.state;
+    }
 
-@Override
-public void perform(Duty duty) {
-var isDue = duty.look();
-while (isDue && life.may(duty.needs())) {
-shared.end();
-var due = duty.next();
-if (due == null || issue(due.transaction(), due.dots()).isPresent()) { return; }
-due.issued().run();
-isDue = duty.repeats(); } }
+    @Override
+    public void perform(Duty duty) {
+        var isDue = duty.look();
+        while (isDue && life.may(duty.needs())) {
+            shared.end();
+            var due = duty.next();
+            if (due == null || issue(due.transaction(), due.dots()).isPresent()) {
+                return;
+            }
+            due.issued().run();
+            isDue = duty.repeats();
+        }
+    }
 }

@@ -12,12 +12,11 @@ import io.minidote.server.knowledge.Known;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Lends rights of [limits][io.minidote.limit.Limit] to the peers that run short of them.
 public final class Lender {
@@ -60,11 +59,7 @@ public final class Lender {
             hubs = new TreeSet<>(membership.members());
             hubs.removeIf(membership::isEdge);
         }
-        return new Shareholder(
-                self,
-                hubs,
-                membership.edges().keySet(),
-                isKnown || data.isAlone());
+        return new Shareholder(self, hubs, membership.edges().keySet(), isKnown || data.isAlone());
     }
 
     /// Notes the demands in the transaction of a peer.

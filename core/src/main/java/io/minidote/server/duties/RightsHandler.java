@@ -17,8 +17,6 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.state.Location;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Moves the rights of bounded counters to the replicas whose clients need them.
 ///
@@ -71,7 +70,17 @@ public final class RightsHandler {
     private @Nullable RightsSweep inheritance;
     private @Nullable RightsSweep departure;
 
-    public RightsHandler(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Known knowledge, Contents data, ReplicaOutput output, RightsDemand rightsDemand, Writer writer) {
+    public RightsHandler(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            ReplicaOutput output,
+            RightsDemand rightsDemand,
+            Writer writer) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -273,8 +282,7 @@ public final class RightsHandler {
         }
         var result = inheritance.step(List.copyOf(peers.heardHubs()));
         nextLook =
-                time
-                        .steady()
+                time.steady()
                         .plus(
                                 result == RightsSweep.Result.MORE
                                         ? PAUSE
@@ -286,8 +294,7 @@ public final class RightsHandler {
 
     /// Whether no next step of an heir is due soon.
     public boolean isIdle(Duration soon) {
-        return !time.steady().isBefore(nextLook)
-                || time.steady().plus(soon).isBefore(nextLook);
+        return !time.steady().isBefore(nextLook) || time.steady().plus(soon).isBefore(nextLook);
     }
 
     private boolean isHeirOf(ReplicaId ended) {

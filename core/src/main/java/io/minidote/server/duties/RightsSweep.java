@@ -8,7 +8,6 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Writer;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

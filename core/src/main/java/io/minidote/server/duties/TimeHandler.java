@@ -17,11 +17,10 @@ import io.minidote.server.peers.Presence;
 import io.minidote.server.time.MachineClocks;
 import io.minidote.server.time.StoredCorrection;
 import io.minidote.server.time.Time;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the clocks of hubs to the [MachineClocks], and updates the [StoredCorrection]. At an edge
 /// it also lets the node store the [floor][MachineClocks#floor] of the time.
@@ -43,13 +42,21 @@ public final class TimeHandler implements Duty {
     private final Contents data;
     private final ReplicaOutput output;
     private final UnconfirmedExpiries unconfirmed;
-    
 
     private Instant nextLook = Instant.EPOCH;
     private int differingLooks;
     private Instant storedFloor = Instant.EPOCH;
 
-    public TimeHandler(ReplicaId self, Settings settings, Life life, Presence peers, Time time, Known knowledge, Contents data, ReplicaOutput output, UnconfirmedExpiries unconfirmed) {
+    public TimeHandler(
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Presence peers,
+            Time time,
+            Known knowledge,
+            Contents data,
+            ReplicaOutput output,
+            UnconfirmedExpiries unconfirmed) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -59,7 +66,6 @@ public final class TimeHandler implements Duty {
         this.data = data;
         this.output = output;
         this.unconfirmed = unconfirmed;
-        
     }
 
     public void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
@@ -98,8 +104,7 @@ public final class TimeHandler implements Duty {
         if (peers.isEdge()
                 ? peers.uplink().isPresent()
                 : data.membership().remaining().stream()
-                        .allMatch(member ->
-                                member.equals(self) || peers.isAlive(member))) {
+                        .allMatch(member -> member.equals(self) || peers.isAlive(member))) {
             life.startOver(
                     ("its clock showed %s too early, and it has overwritten keys that only looked"
                                     + " expired")
@@ -107,25 +112,33 @@ public final class TimeHandler implements Duty {
         }
     }
 
-// --- the stored correction
+    // --- the stored correction
 
-@Override
-public Work needs() { return Work.MAINTAIN; }
+    @Override
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
 
-@Override
-public boolean look() {
-if (time.steady().isBefore(nextLook)) { return false; }
-nextLook = time.steady().plus(time.greetings(1));
-storeFloor(time.greetings(STORE_AFTER));
-return !isAhead() || time.isAgreed(); }
+    @Override
+    public boolean look() {
+        if (time.steady().isBefore(nextLook)) {
+            return false;
+        }
+        nextLook = time.steady().plus(time.greetings(1));
+        storeFloor(time.greetings(STORE_AFTER));
+        return !isAhead() || time.isAgreed();
+    }
 
-private boolean isAhead() { return time.correction().plus(settings.maxDrift()).isNegative(); }
+    private boolean isAhead() {
+        return time.correction().plus(settings.maxDrift()).isNegative();
+    }
 
-@Override
-public @Nullable Due next() {
-var wanted = isAhead() ? time.correction() : Duration.ZERO;
-var node = self.name();
-var differs = MachineClocks.isFar(wanted.minus(StoredCorrection.read(data, node)));
-differingLooks = differs ? differingLooks + 1 : 0;
-return differingLooks < LOOKS ? null : new Due(StoredCorrection.assignment(node, wanted)); }
+    @Override
+    public @Nullable Due next() {
+        var wanted = isAhead() ? time.correction() : Duration.ZERO;
+        var node = self.name();
+        var differs = MachineClocks.isFar(wanted.minus(StoredCorrection.read(data, node)));
+        differingLooks = differs ? differingLooks + 1 : 0;
+        return differingLooks < LOOKS ? null : new Due(StoredCorrection.assignment(node, wanted));
+    }
 }

@@ -25,12 +25,11 @@ import io.minidote.store.Layout;
 import io.minidote.transfer.Donor;
 import io.minidote.transfer.StateFetcher;
 import io.minidote.transfer.TransferContext;
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The exchange of data with the peers: feeds of transactions along their routes, and transfers of
 /// whole states. It owns the machines of the broadcast layer that send and request.
@@ -80,7 +79,9 @@ public final class Exchange implements Transfers {
         this.originRuns = originRuns;
         this.transit = transit;
         donor = new Donor(settings.freshCluster(), settings.limits(), transit, new Outlet());
-        fetcher = new StateFetcher(settings.limits(), transit, settings.memory(), layout, new Outlet());
+        fetcher =
+                new StateFetcher(
+                        settings.limits(), transit, settings.memory(), layout, new Outlet());
     }
 
     /// Opens the feeds, after the first view.
@@ -91,7 +92,14 @@ public final class Exchange implements Transfers {
         var logged = data.published().clock();
         var bounds = new SentBounds(logged, peer -> data.membership().contains(peer), withholds);
         var antiEntropy =
-                new AntiEntropy(self, logged.get(self), settings.limits(), bounds, transit, waits, new Outlet());
+                new AntiEntropy(
+                        self,
+                        logged.get(self),
+                        settings.limits(),
+                        bounds,
+                        transit,
+                        waits,
+                        new Outlet());
         feeds = new Feeds(antiEntropy, bounds);
     }
 

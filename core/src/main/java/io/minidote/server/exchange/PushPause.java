@@ -1,7 +1,6 @@
 package io.minidote.server.exchange;
 
 import io.minidote.server.data.Contents;
-
 import java.time.Duration;
 import java.time.Instant;
 

@@ -3,7 +3,6 @@ package io.minidote.server.exchange;
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.SiteTopology;
 import io.minidote.clock.VectorClock;
-
 import java.util.List;
 import java.util.Optional;
 

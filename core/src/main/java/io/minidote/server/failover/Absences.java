@@ -4,8 +4,6 @@ import io.minidote.replica.Action;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.peers.Availability;
 import io.minidote.server.time.Times;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The times in which members were not ready, so that their clients may have come here. Lengths are
 /// in greetings.
@@ -86,8 +85,7 @@ final class Absences {
             absences.remove(name);
             handedBack.put(name, availability.now());
             var age = Duration.between(absence.began, time.steady());
-            output.emit(
-                    new Action.HandBack(name, age.plus(time.greetings(NOTICED_AFTER))));
+            output.emit(new Action.HandBack(name, age.plus(time.greetings(NOTICED_AFTER))));
         }
     }
 }

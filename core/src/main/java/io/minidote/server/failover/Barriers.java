@@ -7,7 +7,6 @@ import io.minidote.replica.Response;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.peers.Availability;
-
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,7 +33,11 @@ final class Barriers {
 
     private final List<CallId> next = new ArrayList<>();
 
-    Barriers(Contents data, ReplicaOutput output, Availability availability, Supplier<ClockRound> rounds) {
+    Barriers(
+            Contents data,
+            ReplicaOutput output,
+            Availability availability,
+            Supplier<ClockRound> rounds) {
         this.data = data;
         this.output = output;
         this.availability = availability;

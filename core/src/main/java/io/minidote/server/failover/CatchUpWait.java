@@ -5,7 +5,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.server.data.Contents;
 import io.minidote.server.exchange.Transfers;
 import io.minidote.server.peers.Availability;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -33,7 +32,11 @@ final class CatchUpWait {
     private long missing;
     private Instant progressed;
 
-    CatchUpWait(Contents data, Transfers exchange, Availability availability, Supplier<ClockRound> rounds) {
+    CatchUpWait(
+            Contents data,
+            Transfers exchange,
+            Availability availability,
+            Supplier<ClockRound> rounds) {
         this.data = data;
         this.exchange = exchange;
         this.availability = availability;

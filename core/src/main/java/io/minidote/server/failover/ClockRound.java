@@ -6,7 +6,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -11,13 +11,12 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Availability;
 import io.minidote.server.time.Times;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The waits of a stopping or pausing replica until the reachable members have its view. If it
 /// reaches none and has the only copy of an update, it waits for a member: one may be reading its
@@ -49,7 +48,16 @@ final class Drains {
     private final Relays relays;
     private final List<Draining> open = new ArrayList<>();
 
-    Drains(ReplicaId self, LifeState life, Times time, Known knowledge, Contents data, ReplicaOutput output, OwnHistory history, Availability availability, Relays relays) {
+    Drains(
+            ReplicaId self,
+            LifeState life,
+            Times time,
+            Known knowledge,
+            Contents data,
+            ReplicaOutput output,
+            OwnHistory history,
+            Availability availability,
+            Relays relays) {
         this.self = self;
         this.life = life;
         this.time = time;
@@ -129,8 +137,7 @@ final class Drains {
     private long unconfirmed(VectorClock clock) {
         var confirmed =
                 availability.others().stream()
-                        .mapToLong(
-                                member -> knowledge.reported(member).get(self))
+                        .mapToLong(member -> knowledge.reported(member).get(self))
                         .reduce(knowledge.stable().get(self), Math::max);
         var needed = clock.get(self);
         var starts =

@@ -18,12 +18,11 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Availability;
 import io.minidote.server.peers.Peers;
 import io.minidote.server.time.Times;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides when a replica catches up, when new connections wait, and when a stopping replica may
 /// go. Without [Input.CatchUp] it only answers its peers.
@@ -60,7 +59,17 @@ public final class FailoverHandler {
     private Instant toldUnready = Instant.MIN;
     private Action.@Nullable Admit admitted;
 
-    public FailoverHandler(ReplicaId self, Settings settings, Life life, Peers peers, Times time, Known knowledge, Contents data, Exchange exchange, ReplicaOutput output, OwnHistory history) {
+    public FailoverHandler(
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Peers peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            OwnHistory history) {
         this.settings = settings;
         this.life = life;
         this.time = time;
@@ -71,7 +80,9 @@ public final class FailoverHandler {
         barriers = new Barriers(data, output, availability, this::nextRound);
         absences = new Absences(time, output, availability);
         relays = new Relays(self, settings, knowledge, output, availability);
-        drains = new Drains(self, life, time, knowledge, data, output, history, availability, relays);
+        drains =
+                new Drains(
+                        self, life, time, knowledge, data, output, history, availability, relays);
         overdue = new OverdueUpdates(knowledge, data, exchange, availability);
         longCatchUp = new LongCatchUp(life, exchange, availability, this::nextWait);
         latestRound = Long.MIN_VALUE + (settings.freshCluster() >>> 2);
@@ -186,8 +197,7 @@ public final class FailoverHandler {
     public void received(ReplicaId from, PeerMessage message) {
 
         if (message instanceof PeerMessage.AskForClock(var round)) {
-            output.send(
-                    from.name(), new PeerMessage.ShownClock(round, data.published().clock()));
+            output.send(from.name(), new PeerMessage.ShownClock(round, data.published().clock()));
         } else if (message instanceof PeerMessage.Ready(var isReady)) {
             availability.told(from, isReady);
             nextLook = Instant.MIN;

@@ -4,11 +4,10 @@ import io.minidote.server.exchange.Transfers;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Availability;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Follows a catch-up or state transfer that has outlasted `start.catch-up`, while clients are
 /// served.
@@ -25,7 +24,11 @@ final class LongCatchUp {
     /// Until this time, a state transfer continues a catch-up that was stuck.
     private Instant resumesUntil = Instant.MIN;
 
-    LongCatchUp(LifeState life, Transfers exchange, Availability availability, Supplier<CatchUpWait> waits) {
+    LongCatchUp(
+            LifeState life,
+            Transfers exchange,
+            Availability availability,
+            Supplier<CatchUpWait> waits) {
         this.life = life;
         this.exchange = exchange;
         this.availability = availability;

@@ -5,7 +5,6 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.exchange.Exchange;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Availability;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +66,7 @@ final class OverdueUpdates {
             if (answering.stream()
                     .noneMatch(peer ->
                             (isForwarded || !peer.equals(origin))
-                                    && knowledge.reported(peer).get(origin)
-                                            > counter)) {
+                                    && knowledge.reported(peer).get(origin) > counter)) {
                 lacks.remove(origin);
                 continue;
             }
@@ -90,7 +88,6 @@ final class OverdueUpdates {
     /// Requests them from the peers. They may then arrive twice, so this is only for a waiting
     /// client.
     void pull() {
-        overdue.forEach(origin ->
-                exchange.feeds().puller().pullElsewhere(origin, data.taken()));
+        overdue.forEach(origin -> exchange.feeds().puller().pullElsewhere(origin, data.taken()));
     }
 }

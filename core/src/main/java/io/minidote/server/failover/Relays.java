@@ -7,8 +7,6 @@ import io.minidote.replica.Settings;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Availability;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -16,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the clocks of the members that a stopping replica reaches only through others. It asks its
 /// peers which members they reach, then these members, and so on.
@@ -45,7 +44,12 @@ final class Relays {
     private final Availability availability;
     private final Map<ReplicaId, Question> questions = new TreeMap<>();
 
-    Relays(ReplicaId self, Settings settings, Known knowledge, ReplicaOutput output, Availability availability) {
+    Relays(
+            ReplicaId self,
+            Settings settings,
+            Known knowledge,
+            ReplicaOutput output,
+            Availability availability) {
         this.self = self;
         this.settings = settings;
         this.knowledge = knowledge;

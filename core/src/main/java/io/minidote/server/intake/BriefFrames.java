@@ -12,7 +12,6 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.integrity.FalseHistories;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -66,7 +65,11 @@ final class BriefFrames {
 
     /// @param receive takes in a whole frame from a peer, and returns whether it was new
     BriefFrames(
-            Settings settings, Contents data, ReplicaOutput output, Inbox inbox, FalseHistories histories,
+            Settings settings,
+            Contents data,
+            ReplicaOutput output,
+            Inbox inbox,
+            FalseHistories histories,
             BiPredicate<ReplicaId, Frame> receive) {
         this.histories = histories;
         this.settings = settings;
@@ -89,8 +92,7 @@ final class BriefFrames {
     boolean waits(ReplicaId origin) {
         var dot = held.containsKey(origin) ? lacked.get(origin) : null;
         return dot != null
-                && (isInterrupted
-                        || inbox.tail(dot.replica()).counter() < dot.counter())
+                && (isInterrupted || inbox.tail(dot.replica()).counter() < dot.counter())
                 && !data.membership().isForgotten(dot.replica());
     }
 

@@ -33,8 +33,6 @@ import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transfer.StateRetries;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,6 +40,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Merges the state of another replica, whose log no longer has the updates that are missing here,
 /// or whose updates don't fit one by one.
@@ -80,8 +79,8 @@ public final class MergeHandler {
     private final OwnHistory history;
     private final HistoryConflicts conflicts;
     private final HeldOrigins heldOrigins;
-private final Accusations accusations;
-private final FalseHistories histories;
+    private final Accusations accusations;
+    private final FalseHistories histories;
     private final Admissions admissions;
     private final Evictor evictor;
     private final RemoteApplier remoteApplier;
@@ -111,9 +110,24 @@ private final FalseHistories histories;
     private long earlierFailures;
 
     public MergeHandler(
-            ReplicaId self, Settings settings, Life life, Presence peers, Times time, Contents data, Exchange exchange, ReplicaOutput output, Inbox inbox, Merges merges, Resources resources, OwnHistory history, HistoryConflicts conflicts, Admissions admissions,
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Presence peers,
+            Times time,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Inbox inbox,
+            Merges merges,
+            Resources resources,
+            OwnHistory history,
+            HistoryConflicts conflicts,
+            Admissions admissions,
             Evictor evictor,
-            HeldOrigins heldOrigins, Accusations accusations, FalseHistories histories,
+            HeldOrigins heldOrigins,
+            Accusations accusations,
+            FalseHistories histories,
             RemoteApplier remoteApplier) {
         this.self = self;
         this.settings = settings;
@@ -131,8 +145,8 @@ private final FalseHistories histories;
         this.admissions = admissions;
         this.evictor = evictor;
         this.heldOrigins = heldOrigins;
-this.accusations = accusations;
-this.histories = histories;
+        this.accusations = accusations;
+        this.histories = histories;
         this.remoteApplier = remoteApplier;
         turns = new PauseTurns(self, settings, life, peers, time, exchange, output);
     }
@@ -174,8 +188,7 @@ this.histories = histories;
             // One request in each interval. After a failure it goes to the next donor.
             stuckSince = time.steady().minus(time.retries(patience - 1));
             var failures = exchange.fetcher().failures() - earlierFailures;
-            exchange.fetcher().begin(
-                    donors.get(Math.floorMod(failures, donors.size())).replica());
+            exchange.fetcher().begin(donors.get(Math.floorMod(failures, donors.size())).replica());
         }
     }
 
@@ -293,9 +306,7 @@ this.histories = histories;
                 current.merge.mayPass = resources.shortage()::mayPass;
                 isComplete =
                         current.merge.slice(
-                                data.delivered(),
-                                budget,
-                                current.drafts ? objects::add : _ -> {});
+                                data.delivered(), budget, current.drafts ? objects::add : _ -> {});
             }
         } catch (MergeRefused _) {
             current.merge.abandon();
@@ -326,10 +337,11 @@ this.histories = histories;
     }
 
     private void discard(View theirs) {
-        exchange.fetcher().discard(
-                data.delivered().covers(theirs.clock())
-                        ? "its updates have arrived meanwhile"
-                        : "it does not match the members or the history here");
+        exchange.fetcher()
+                .discard(
+                        data.delivered().covers(theirs.clock())
+                                ? "its updates have arrived meanwhile"
+                                : "it does not match the members or the history here");
     }
 
     private void endMerge(boolean dropsDraft) {
@@ -354,8 +366,7 @@ this.histories = histories;
             exchange.fetcher().keepFile();
         }
         if (tooMuch.isPresent()) {
-            exchange.fetcher().refuse(
-                    MergeRefused.ofWeight(settings.memory()).why(), Cause.MEMORY);
+            exchange.fetcher().refuse(MergeRefused.ofWeight(settings.memory()).why(), Cause.MEMORY);
         }
         endMerge(hasDraft && (tooMuch.isPresent() || !mayDraft()));
         if (tooMuch.isPresent()) {
@@ -368,7 +379,7 @@ this.histories = histories;
         // The members could not fetch these events from the log, nor a state after the
         // announcement.
         life.leave().ifPresent(leave -> leave.needed = data.delivered());
-        
+
         output.note("took over the state of " + donor);
         inbox.resume(remoteApplier::deliver);
         evictor.merged(current.merge.fragments());
@@ -386,7 +397,10 @@ this.histories = histories;
         output.note(
                 "the state of %s has no room beside the data: this node will pause to merge it"
                         .formatted(donor));
-        pause = new MergePause(settings, life, peers, time, data, exchange, output, merges, evictor, donor, theirs);
+        pause =
+                new MergePause(
+                        settings, life, peers, time, data, exchange, output, merges, evictor, donor,
+                        theirs);
         turns.want(true);
     }
 
@@ -411,9 +425,11 @@ this.histories = histories;
         }
     }
 
-    public void received(ReplicaId from, PeerMessage.OfPause turn) { turns.received(from, turn); }
+    public void received(ReplicaId from, PeerMessage.OfPause turn) {
+        turns.received(from, turn);
+    }
 
-public void clientsHeld(Instant deadline) {
+    public void clientsHeld(Instant deadline) {
         if (pause != null) {
             pause.clientsHeld(deadline);
         }
@@ -434,14 +450,12 @@ public void clientsHeld(Instant deadline) {
     /// Reports a state that admits this replica, if the data here has events that it must not
     /// bring.
     private boolean startsOverBy(View theirs) {
-        if (data.membership().contains(self)
-                || !theirs.membership().contains(self)) {
+        if (data.membership().contains(self) || !theirs.membership().contains(self)) {
             return false;
         }
         var excused = theirs.membership().excused(self);
         var hasTooMuch =
-                RemovalDecision.tookTooMuch(excused, theirs.clock(), data.delivered())
-                        .isPresent();
+                RemovalDecision.tookTooMuch(excused, theirs.clock(), data.delivered()).isPresent();
         if (hasTooMuch) {
             admissions.admitted(excused, theirs.clock());
         }
@@ -461,8 +475,8 @@ public void clientsHeld(Instant deadline) {
 
     public void notMerged(Input.NotMerged failed) {
         var plan = failed.plan();
-        exchange.fetcher().refused(
-                plan.donor(), plan.theirs(), failed.why(), failed.cause(), failed.pause());
+        exchange.fetcher()
+                .refused(plan.donor(), plan.theirs(), failed.why(), failed.cause(), failed.pause());
         if (failed.cause() == Cause.MEMORY) {
             tooLarge.putAll(plan.tooLarge());
             tooLarge.put(

@@ -20,7 +20,6 @@ import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -69,7 +68,18 @@ final class MergePause {
     private final Instant until;
     private Instant drainDeadline = Instant.MIN;
 
-    MergePause(Settings settings, Life life, Presence peers, Times time, Contents data, Exchange exchange, ReplicaOutput output, Merges merges, Evictor evictor, ReplicaId donor, SavedState theirs) {
+    MergePause(
+            Settings settings,
+            Life life,
+            Presence peers,
+            Times time,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Merges merges,
+            Evictor evictor,
+            ReplicaId donor,
+            SavedState theirs) {
         this.settings = settings;
         this.life = life;
         this.peers = peers;
@@ -94,9 +104,7 @@ final class MergePause {
                         theirs.heads(),
                         theirs.time(),
                         theirs.chains());
-        patience =
-                time.retries(
-                        PATIENCE + (int) (data.weight() / WEIGHT_IN_INTERVAL));
+        patience = time.retries(PATIENCE + (int) (data.weight() / WEIGHT_IN_INTERVAL));
         until = time.steady().plus(patience);
     }
 

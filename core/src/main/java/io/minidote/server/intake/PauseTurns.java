@@ -9,7 +9,6 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +36,14 @@ final class PauseTurns {
     private boolean isWanted;
     private Instant nextAsk = Instant.MIN;
 
-    PauseTurns(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Transfers exchange, ReplicaOutput output) {
+    PauseTurns(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Transfers exchange,
+            ReplicaOutput output) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -107,8 +113,6 @@ final class PauseTurns {
     private boolean yieldsTo(ReplicaId member) {
         return !life.hasEnded()
                 && !(life.isCatchingUp() && life.may(Work.SERVE))
-                && (isWanted
-                        ? goesFirst(member)
-                        : !life.isCatchingUp() || exchange.isFetching());
+                && (isWanted ? goesFirst(member) : !life.isCatchingUp() || exchange.isFetching());
     }
 }

@@ -1,6 +1,5 @@
 package io.minidote.server.intake;
 
-import io.minidote.server.data.ExpiryCollector;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.CausalBroadcast.Receipt;
@@ -11,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Evictor;
+import io.minidote.server.data.ExpiryCollector;
 import io.minidote.server.data.FrameReservation;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.ReplicaOutput;
@@ -28,7 +28,6 @@ import io.minidote.server.reports.PeerReports;
 import io.minidote.server.time.Times;
 import io.minidote.strong.StrongHandler;
 import io.minidote.transaction.Transaction;
-
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +51,7 @@ public final class RemoteApplier {
     private final Resources resources;
     private final HistoryConflicts conflicts;
     private final HeldOrigins heldOrigins;
-private final FalseHistories histories;
+    private final FalseHistories histories;
     private final StrongHandler strong;
     private final Lender lender;
     private final Admissions admissions;
@@ -82,32 +81,49 @@ private final FalseHistories histories;
     private final Map<ReplicaId, Dot> postponedFrames = new TreeMap<>();
 
     public RemoteApplier(
-            ReplicaId self, Settings settings, LifeState life, Times time, Contents data, Exchange exchange, ReplicaOutput output, Inbox inbox, Resources resources, HistoryConflicts conflicts, Admissions admissions,
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Times time,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Inbox inbox,
+            Resources resources,
+            HistoryConflicts conflicts,
+            Admissions admissions,
             PeerReports peerReports,
             Evictor evictor,
-ExpiryCollector expiries, HeldOrigins heldOrigins, FalseHistories histories,
+            ExpiryCollector expiries,
+            HeldOrigins heldOrigins,
+            FalseHistories histories,
             StrongHandler strong,
             Lender lender) {
         this.heldOrigins = heldOrigins;
-this.histories = histories;
+        this.histories = histories;
         this.strong = strong;
         this.lender = lender;
         this.evictor = evictor;
-this.expiries = expiries;
-this.self = self;
-this.settings = settings;
-this.life = life;
-this.time = time;
-this.data = data;
-this.exchange = exchange;
-this.output = output;
-this.inbox = inbox;
-this.resources = resources;
-this.conflicts = conflicts;
-this.admissions = admissions;
+        this.expiries = expiries;
+        this.self = self;
+        this.settings = settings;
+        this.life = life;
+        this.time = time;
+        this.data = data;
+        this.exchange = exchange;
+        this.output = output;
+        this.inbox = inbox;
+        this.resources = resources;
+        this.conflicts = conflicts;
+        this.admissions = admissions;
         this.peerReports = peerReports;
         briefs =
-                new BriefFrames(settings, data, output, inbox, histories,
+                new BriefFrames(
+                        settings,
+                        data,
+                        output,
+                        inbox,
+                        histories,
                         (from, frame) -> receive(from, Arrival.unread(frame)));
     }
 
@@ -223,9 +239,7 @@ this.admissions = admissions;
         var next = from;
         for (var dots = 0; dots < FETCHED_TOGETHER && next < arrivals.size(); next++) {
             dots += arrivals.get(next).frame().dots();
-            arrivals.get(next)
-                    .read()
-                    .ifPresent(read -> inbox.expect(read.tagged().payload()));
+            arrivals.get(next).read().ifPresent(read -> inbox.expect(read.tagged().payload()));
         }
         inbox.fetch();
         return next;
@@ -242,8 +256,7 @@ this.admissions = admissions;
     }
 
     public boolean hasDeliverable() {
-        return (inbox.hasDeliverable() || briefs.isInterrupted())
-                && life.may(Work.ACCEPT_PEERS);
+        return (inbox.hasDeliverable() || briefs.isInterrupted()) && life.may(Work.ACCEPT_PEERS);
     }
 
     /// Continues with the transactions for which an earlier step had no time.
@@ -276,9 +289,7 @@ this.admissions = admissions;
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (!life.may(Work.ACCEPT_PEERS)
-                || conflicts.contains(from)
-                || !mayTake(from, frame)) {
+        if (!life.may(Work.ACCEPT_PEERS) || conflicts.contains(from) || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();
@@ -299,7 +310,7 @@ this.admissions = admissions;
         }
         Receipt receipt;
         try {
-receipt = inbox.receive(afterExpiries(arrival), this::deliver);
+            receipt = inbox.receive(afterExpiries(arrival), this::deliver);
         } catch (FrameReservation.Missing missing) {
             dropFor(missing);
             return false;
@@ -314,9 +325,7 @@ receipt = inbox.receive(afterExpiries(arrival), this::deliver);
             case MALFORMED -> {
                 heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {
-                    output.note(
-                            "a frame made no sense and was dropped: "
-                                    + inbox.malformed());
+                    output.note("a frame made no sense and was dropped: " + inbox.malformed());
                 }
             }
         }
@@ -325,7 +334,10 @@ receipt = inbox.receive(afterExpiries(arrival), this::deliver);
 
     /// Decodes an arrival, and removes the content that has to go before its transaction.
     private Arrival<Transaction> afterExpiries(Arrival<Transaction> arrival) {
-        var decoded = arrival.read().isPresent() ? arrival : inbox.read(List.of(arrival.frame())).getFirst();
+        var decoded =
+                arrival.read().isPresent()
+                        ? arrival
+                        : inbox.read(List.of(arrival.frame())).getFirst();
         decoded.read().ifPresent(read -> expiries.makeWayFor(read.tagged()));
         return decoded;
     }
@@ -358,8 +370,7 @@ receipt = inbox.receive(afterExpiries(arrival), this::deliver);
         }
         return membership.mayTake(origin, frame.last(), from)
                 || frame.last()
-                        <= inbox.needed(
-                                origin, other -> membership.vouchesFor(other, origin));
+                        <= inbox.needed(origin, other -> membership.vouchesFor(other, origin));
     }
 
     void deliver(CausalBroadcast.Delivery<Transaction> delivery) {
@@ -379,7 +390,7 @@ receipt = inbox.receive(afterExpiries(arrival), this::deliver);
         }
         inbox.apply(tagged, evictor::apply);
         heldOrigins.checkPoison(tagged);
-        
+
         lender.delivered(tagged);
         strong.applied(tagged);
         inbox.append(tagged, delivery.frame());

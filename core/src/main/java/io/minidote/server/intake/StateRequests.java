@@ -7,7 +7,6 @@ import io.minidote.server.integrity.ComparisonHandler;
 import io.minidote.server.members.Admissions;
 import io.minidote.server.reports.PeerReports;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +26,9 @@ public final class StateRequests {
     private final Map<ReplicaId, Early> early = new TreeMap<>();
 
     public StateRequests(
-            Times time, Exchange exchange, ComparisonHandler comparisons,
+            Times time,
+            Exchange exchange,
+            ComparisonHandler comparisons,
             Admissions admissions,
             PeerReports reports) {
         this.time = time;

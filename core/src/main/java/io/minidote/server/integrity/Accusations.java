@@ -10,7 +10,6 @@ import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +52,8 @@ public final class Accusations {
     /// The members that are accused themselves, with the time at which they last said so.
     private final Map<ReplicaId, Instant> accused = new TreeMap<>();
 
-    public Accusations(ReplicaId self, Presence peers, Times time, Contents data, ReplicaOutput output) {
+    public Accusations(
+            ReplicaId self, Presence peers, Times time, Contents data, ReplicaOutput output) {
         this.self = self;
         this.peers = peers;
         this.time = time;
@@ -144,9 +144,7 @@ public final class Accusations {
 
     private void show(ReplicaId peer, String text, List<ReplicaId> against) {
         if (!against.isEmpty() && data.membership().remains(peer)) {
-            disputes.put(
-                    peer,
-                    new Shown(new Faults.Dispute(peer, text, against), time.steady()));
+            disputes.put(peer, new Shown(new Faults.Dispute(peer, text, against), time.steady()));
         }
     }
 

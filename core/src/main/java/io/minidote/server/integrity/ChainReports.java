@@ -12,7 +12,6 @@ import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.Transfers;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.peers.Presence;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +42,15 @@ final class ChainReports {
     private VectorClock reported = VectorClock.EMPTY;
     private long rounds;
 
-    ChainReports(ReplicaId self, LifeState life, Presence peers, Contents data, Transfers exchange, ReplicaOutput output, HashChains hashes, OwnHistory history) {
+    ChainReports(
+            ReplicaId self,
+            LifeState life,
+            Presence peers,
+            Contents data,
+            Transfers exchange,
+            ReplicaOutput output,
+            HashChains hashes,
+            OwnHistory history) {
         this.self = self;
         this.life = life;
         this.peers = peers;
@@ -99,8 +106,7 @@ final class ChainReports {
         var found = forks.computeIfAbsent(peer, _ -> new TreeMap<>());
         report.chains()
                 .forEach((origin, chain) ->
-                        hashes
-                                .compare(origin, chain)
+                        hashes.compare(origin, chain)
                                 .ifPresent(result -> {
                                     if (!result.isEqual()) {
                                         found.merge(origin, result.counter(), Math::min);
@@ -112,9 +118,7 @@ final class ChainReports {
 
     /// The copy of a disk starts over by itself, so the [IdentityCheck] comes first.
     private boolean isCompared(ReplicaId peer) {
-        return data.membership().remains(peer)
-                && !life.hasEnded()
-                && !history.compares(peer);
+        return data.membership().remains(peer) && !life.hasEnded() && !history.compares(peer);
     }
 
     boolean differs(ReplicaId peer) {

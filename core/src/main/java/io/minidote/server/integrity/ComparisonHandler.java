@@ -31,8 +31,6 @@ import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.state.View;
 import io.minidote.watch.Watches;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -48,6 +46,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Begins comparisons, passes their messages on, and keeps the latest findings.
 ///
@@ -100,7 +99,18 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
     private long round;
     private long sentBytes;
 
-    public ComparisonHandler(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Known knowledge, Contents data, Exchange exchange, ReplicaOutput output, Watches watches, Supplier<Status> status) {
+    public ComparisonHandler(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Watches watches,
+            Supplier<Status> status) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -208,9 +218,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
 
     private void look(Instant now) {
         var isWanted =
-                mustConfirm
-                        ? served.isEmpty()
-                        : running == null && !peers.isEdge() && isDue(now);
+                mustConfirm ? served.isEmpty() : running == null && !peers.isEdge() && isDue(now);
         if (isWanted && obstacle().isEmpty() && reachable().size() > 1) {
             begin(mustConfirm);
         }
@@ -221,7 +229,6 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
             }
         }
     }
-
 
     private boolean isDue(Instant now) {
         if (configured.every().isZero()
@@ -345,9 +352,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
 
     @Override
     public SortedSet<ReplicaId> reachable() {
-        return includesEdges || peers.isEdge()
-                ? peers.heardMembers()
-                : peers.heardHubs();
+        return includesEdges || peers.isEdge() ? peers.heardMembers() : peers.heardHubs();
     }
 
     @Override
@@ -367,8 +372,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
 
     @Override
     public Optional<Iterable<KeyName>> changed(VectorClock low, VectorClock high) {
-        return watches
-                .between(low, high)
+        return watches.between(low, high)
                 .map(changes ->
                         () ->
                                 changes.stream()
@@ -385,9 +389,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
             // Every member has the stable retirements, and so can complete the clocks.
             var known = knowledge.stable();
             var abridged = message.withClocks(clock -> data.membership().abridged(clock, known));
-            var envelope =
-                    new Envelope(
-                            self, data.cluster(), new PeerMessage.Compare(abridged));
+            var envelope = new Envelope(self, data.cluster(), new PeerMessage.Compare(abridged));
             sentBytes += PeerCodec.write(envelope).length();
             output.emit(new Action.Send(to.name(), envelope));
         }

@@ -12,12 +12,11 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Expels members, and knows the names whose messages this replica ignores.
 ///
@@ -110,17 +109,30 @@ final class Expulsions implements Duty {
                                         heard));
     }
 
-// --- forgetting the members with expelled names
+    // --- forgetting the members with expelled names
 
-@Override
-public Work needs() { return Work.MAINTAIN; }
+    @Override
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
 
-@Override
-public boolean repeats() { return true; }
+    @Override
+    public boolean repeats() {
+        return true;
+    }
 
-@Override
-public boolean look() { read(); return !expelled.isEmpty() && !peers.isEdge(); }
+    @Override
+    public boolean look() {
+        read();
+        return !expelled.isEmpty() && !peers.isEdge();
+    }
 
-@Override
-public @Nullable Due next() { return data.membership().remaining().stream().filter(member -> expelled.contains(member.name()) && !member.equals(self)).findFirst().map(member -> new Due(new Transaction.Forgotten(member))).orElse(null); }
+    @Override
+    public @Nullable Due next() {
+        return data.membership().remaining().stream()
+                .filter(member -> expelled.contains(member.name()) && !member.equals(self))
+                .findFirst()
+                .map(member -> new Due(new Transaction.Forgotten(member)))
+                .orElse(null);
+    }
 }

@@ -21,7 +21,6 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.state.SavedState;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,7 +73,19 @@ public final class FalseHistories {
 
     private final Map<ReplicaId, Vote> votes = new TreeMap<>();
 
-    public FalseHistories(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Contents data, ReplicaOutput output, Inbox inbox, OriginRuns originRuns, OwnHistory history, HistoryConflicts conflicts, Accusations accusations) {
+    public FalseHistories(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Contents data,
+            ReplicaOutput output,
+            Inbox inbox,
+            OriginRuns originRuns,
+            OwnHistory history,
+            HistoryConflicts conflicts,
+            Accusations accusations) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -169,8 +180,7 @@ public final class FalseHistories {
 
     /// Compares before the first report to a peer: the peer sends no data before that report.
     public void greet(String name) {
-        peers
-                .replicaOf(name)
+        peers.replicaOf(name)
                 .or(() ->
                         data.membership().remaining().stream()
                                 .filter(it -> it.name().equals(name))
@@ -228,8 +238,7 @@ public final class FalseHistories {
         theirs.clock()
                 .forEach((origin, count) -> {
                     var mark = theirs.marks().getOrDefault(origin, RunHistory.FIRST_RUN);
-                    if (count <= delivered(origin)
-                            && originRuns.contradicts(origin, count, mark)) {
+                    if (count <= delivered(origin) && originRuns.contradicts(origin, count, mark)) {
                         found(peer, new Dot(origin, count), Proof.OTHER_DATA);
                     }
                 });
@@ -348,8 +357,7 @@ public final class FalseHistories {
     void tick(Predicate<ReplicaId> hasOtherHashes) {
         var heard = peers.heard();
         compared.removeIf(peer ->
-                !heard.contains(peer)
-                        || hasOtherHashes.test(peer) && !conflicts.contains(peer));
+                !heard.contains(peer) || hasOtherHashes.test(peer) && !conflicts.contains(peer));
         votes.values().removeIf(vote -> hasLapsed(vote.at()));
         conflicts.removeIf(each ->
                 !isHeard(each.getKey())

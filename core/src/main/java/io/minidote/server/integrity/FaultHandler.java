@@ -15,7 +15,6 @@ import io.minidote.server.exchange.Transfers;
 import io.minidote.server.life.Life;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.stream.Stream;
 
@@ -24,10 +23,10 @@ import java.util.stream.Stream;
 public final class FaultHandler {
 
     private final HeldOrigins heldOrigins;
-private final Accusations accusations;
-private final FalseHistories histories;
-private final ChainReports chains;
-private final Expulsions expulsions;
+    private final Accusations accusations;
+    private final FalseHistories histories;
+    private final ChainReports chains;
+    private final Expulsions expulsions;
 
     private final Settings settings;
     private final Life life;
@@ -36,19 +35,34 @@ private final Expulsions expulsions;
     private final HistoryConflicts conflicts;
     private Instant nextRound = Instant.EPOCH;
 
-    public FaultHandler(ReplicaId self, Settings settings, Life life, Presence peers, Times time, Contents data, Transfers exchange, ReplicaOutput output, Inbox inbox, HashChains hashes, OwnHistory history, HistoryConflicts conflicts, Issuer issuer, HeldOrigins heldOrigins, Accusations accusations, FalseHistories histories) {
+    public FaultHandler(
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Presence peers,
+            Times time,
+            Contents data,
+            Transfers exchange,
+            ReplicaOutput output,
+            Inbox inbox,
+            HashChains hashes,
+            OwnHistory history,
+            HistoryConflicts conflicts,
+            Issuer issuer,
+            HeldOrigins heldOrigins,
+            Accusations accusations,
+            FalseHistories histories) {
         this.settings = settings;
         this.life = life;
         this.time = time;
         this.output = output;
         this.conflicts = conflicts;
         this.heldOrigins = heldOrigins;
-this.accusations = accusations;
-this.histories = histories;
+        this.accusations = accusations;
+        this.histories = histories;
         chains = new ChainReports(self, life, peers, data, exchange, output, hashes, history);
         expulsions = new Expulsions(self, life, peers, data, issuer);
-        inbox.admitOnly(
-                tagged -> heldOrigins.admits(tagged) && accusations.admits(tagged));
+        inbox.admitOnly(tagged -> heldOrigins.admits(tagged) && accusations.admits(tagged));
     }
 
     public void handle(Input.OfFaults input) {
@@ -62,18 +76,28 @@ this.histories = histories;
     }
 
     /// Whether the messages of a node are ignored, because it is expelled.
-public boolean refuses(String name) { return expulsions.refused().contains(name); }
+    public boolean refuses(String name) {
+        return expulsions.refused().contains(name);
+    }
 
-public void received(ReplicaId from, PeerMessage.LastRuns runs) { histories.received(from, runs); }
+    public void received(ReplicaId from, PeerMessage.LastRuns runs) {
+        histories.received(from, runs);
+    }
 
-public void received(ReplicaId from, PeerMessage.Chains report) { chains.received(from, report); }
+    public void received(ReplicaId from, PeerMessage.Chains report) {
+        chains.received(from, report);
+    }
 
-public void accused(ReplicaId member) { accusations.accused(member); }
+    public void accused(ReplicaId member) {
+        accusations.accused(member);
+    }
 
-/// Forgets the members with expelled names.
-public Duty expulsions() { return expulsions; }
+    /// Forgets the members with expelled names.
+    public Duty expulsions() {
+        return expulsions;
+    }
 
-public void tick() {
+    public void tick() {
         if (!time.steady().isBefore(nextRound)) {
             nextRound = time.steady().plus(settings.limits().helloEvery());
             chains.send();
@@ -87,8 +111,7 @@ public void tick() {
         var forks =
                 Stream.concat(
                         histories.forks().stream(),
-                        chains.forks().stream()
-                                .filter(it -> !conflicts.contains(it.peer())));
+                        chains.forks().stream().filter(it -> !conflicts.contains(it.peer())));
         return new Faults(
                 held.toList(), forks.toList(), accusations.disputes(), expulsions.refused());
     }

@@ -9,11 +9,10 @@ import io.minidote.replica.Faults;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Inbox;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The origins whose next update can't be decoded or applied.
 ///
@@ -45,9 +44,7 @@ public final class HeldOrigins {
     public void malformed(ReplicaId origin) {
         if (malformed.size() < MOST_MALFORMED) {
             var next = new Dot(origin, inbox.tail(origin).counter() + 1);
-            malformed.put(
-                    origin,
-                    new Faults.Held(next, "can't be decoded: " + inbox.malformed()));
+            malformed.put(origin, new Faults.Held(next, "can't be decoded: " + inbox.malformed()));
         }
     }
 

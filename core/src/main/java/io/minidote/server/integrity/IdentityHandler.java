@@ -13,7 +13,6 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.transaction.Transaction;
-
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -37,9 +36,21 @@ public final class IdentityHandler {
     private final Accusations accusations;
     private final FalseHistories histories;
 
-
-
-    public IdentityHandler(ReplicaId self, Life life, Presence peers, Times time, Known knowledge, Contents data, Transfers exchange, ReplicaOutput output, OwnHistory history, IdentityCheck identityCheck, HistoryConflicts conflicts, Issuer issuer, Accusations accusations, FalseHistories histories) {
+    public IdentityHandler(
+            ReplicaId self,
+            Life life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Transfers exchange,
+            ReplicaOutput output,
+            OwnHistory history,
+            IdentityCheck identityCheck,
+            HistoryConflicts conflicts,
+            Issuer issuer,
+            Accusations accusations,
+            FalseHistories histories) {
         this.self = self;
         this.life = life;
         this.peers = peers;
@@ -53,7 +64,7 @@ public final class IdentityHandler {
         this.conflicts = conflicts;
         this.issuer = issuer;
         this.accusations = accusations;
-this.histories = histories;
+        this.histories = histories;
     }
 
     /// Begins the comparison of a replica that starts with data.
@@ -64,8 +75,7 @@ this.histories = histories;
             var others = new TreeSet<>(data.membership().remaining());
             others.remove(self);
             if (peers.isEdge()) {
-                others.removeIf(
-                        member -> peers.isEdge(member) && !peers.counts(member));
+                others.removeIf(member -> peers.isEdge(member) && !peers.counts(member));
             }
             identityCheck.stableAtStart(knowledge.stable().get(self));
             identityCheck.begin(
@@ -76,16 +86,12 @@ this.histories = histories;
         }
     }
 
-
     public void tick() {
         var copy = identityCheck.copy().orElse(null);
-        if (copy != null
-                && (peers.uplink().isPresent() || peers.hearsUnknownHub())) {
+        if (copy != null && (peers.uplink().isPresent() || peers.hearsUnknownHub())) {
             life.startOver(copy.why(), OptionalLong.of(copy.common()));
         }
-        
     }
-
 
     /// Compares this replica's data with the knowledge of a member. There are three differences:
     ///
@@ -122,15 +128,11 @@ this.histories = histories;
             identityCheck.passed(member, time.steady());
             if (theirs.count() > own) {
                 history.endEarlierCopy(member, theirs.count());
-            } else if (life.isComplete()
-                    && data.delivered().total() < theirs.reported()) {
+            } else if (life.isComplete() && data.delivered().total() < theirs.reported()) {
                 history.endCopy(
                         "%s has reported %d updates to %s, but here only %d are known"
                                 .formatted(
-                                        self,
-                                        theirs.reported(),
-                                        member,
-                                        data.delivered().total()),
+                                        self, theirs.reported(), member, data.delivered().total()),
                         OptionalLong.empty());
             }
         }
@@ -181,9 +183,7 @@ this.histories = histories;
                 && peers.hasListened()
                 && peers.hearsMajority()
                 && peers.heardHubs().stream()
-                        .noneMatch(hub ->
-                                !hub.equals(self)
-                                        && identityCheck.isUncompared(hub))
+                        .noneMatch(hub -> !hub.equals(self) && identityCheck.isUncompared(hub))
                 && issuer.issue(new Transaction.Forgotten(edge)).isEmpty()) {
             output.note(
                     "forgetting %s: it has updates that this hub has lost with an earlier disk"

@@ -9,7 +9,6 @@ import io.minidote.server.knowledge.Known;
 import io.minidote.server.life.Life;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-
 import java.util.OptionalLong;
 
 /// The runs of this replica, and the consequences when a peer knows another history of it.
@@ -24,7 +23,15 @@ public final class OwnHistory {
     private final IdentityCheck identityCheck;
     private final HistoryConflicts conflicts;
 
-    public OwnHistory(ReplicaId self, Life life, Presence peers, Times time, Known knowledge, Contents data, IdentityCheck identityCheck, HistoryConflicts conflicts) {
+    public OwnHistory(
+            ReplicaId self,
+            Life life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            IdentityCheck identityCheck,
+            HistoryConflicts conflicts) {
         this.self = self;
         this.life = life;
         this.peers = peers;
@@ -72,10 +79,14 @@ public final class OwnHistory {
     }
 
     /// A peer of this cluster has greeted with its clock.
-public void greeted(ReplicaId peer, VectorClock clock) { meet(peer, data.membership().completed(clock));
-if (!compares(peer)) { identityCheck.passed(peer, time.steady()); } }
+    public void greeted(ReplicaId peer, VectorClock clock) {
+        meet(peer, data.membership().completed(clock));
+        if (!compares(peer)) {
+            identityCheck.passed(peer, time.steady());
+        }
+    }
 
-/// Handles the clock of a peer. Events of this replica that are missing here show a restored or
+    /// Handles the clock of a peer. Events of this replica that are missing here show a restored or
     /// replaced disk. The peer's runs then tell whether this replica has used their dots again.
     public void meet(ReplicaId peer, VectorClock clock) {
         if (clock.get(self) > data.delivered().get(self)) {
@@ -120,5 +131,4 @@ if (!compares(peer)) { identityCheck.passed(peer, time.steady()); } }
             life.renew(why);
         }
     }
-
 }

@@ -7,7 +7,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
 import io.minidote.server.peers.Presence;
-
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
@@ -69,7 +68,10 @@ public final class Knowledge implements Known {
         if (stable != checked) {
             checked = stable;
             Invariant.check(
-                    delivered.covers(stable), "%s is stable, but only %s is delivered", stable, delivered);
+                    delivered.covers(stable),
+                    "%s is stable, but only %s is delivered",
+                    stable,
+                    delivered);
         }
         return stable;
     }

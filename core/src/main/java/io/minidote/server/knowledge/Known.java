@@ -4,7 +4,6 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-
 import java.util.Optional;
 
 /// The answers of [Knowledge]: which events are stable, and who has what.
@@ -19,7 +18,8 @@ public interface Known {
     /// See [Stability#time].
     HybridTime time();
 
-    /// The latest clock that a peer has reported here itself; the empty one before its first report.
+    /// The latest clock that a peer has reported here itself; the empty one before its first
+    /// report.
     VectorClock reported(ReplicaId peer);
 
     /// See [Stability#counted].

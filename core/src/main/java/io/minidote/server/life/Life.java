@@ -70,9 +70,11 @@ public final class Life implements LifeState {
     }
 
     @Override
-public boolean may(Work work) { return permits().allow(work); }
+    public boolean may(Work work) {
+        return permits().allow(work);
+    }
 
-private int ofStage() {
+    private int ofStage() {
         return Obstacle.ENDED.bitIf(ending != null)
                 | Obstacle.LOG_ENDED.bitIf(ending != null && !(ending instanceof Ending.Renewal))
                 | Obstacle.NOT_JOINED.bitIf(!isComplete())
@@ -303,6 +305,8 @@ private int ofStage() {
         }
     }
 
-@Override
-public String progress() { return context.progress(); }
+    @Override
+    public String progress() {
+        return context.progress();
+    }
 }

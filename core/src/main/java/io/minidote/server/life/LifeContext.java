@@ -24,7 +24,7 @@ public interface LifeContext {
     Optional<VectorClock> ownWrites();
 
     /// See [LifeState#progress].
-String progress();
+    String progress();
 
-void emit(Action action);
+    void emit(Action action);
 }

@@ -2,7 +2,6 @@ package io.minidote.server.life;
 
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.replica.Response;
-
 import java.util.Optional;
 
 /// The answers of a [Life], for the parts that only ask.

@@ -11,8 +11,6 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -20,6 +18,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Records the [EdgeAbsences] at a hub, and forgets an edge after `edge.forget-after`.
 ///
@@ -34,13 +33,17 @@ final class AbsentEdges implements Duty {
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
     /// A look ends absences, then records the time of the others, and then forgets edges.
-private enum Step { END, RECORD, FORGET }
+    private enum Step {
+        END,
+        RECORD,
+        FORGET
+    }
 
     private final Presence peers;
     private final Times time;
     private final Contents data;
     private final ReplicaOutput output;
-    
+
     private final Duration forgetAfter;
     private final Duration recordEvery;
 
@@ -48,71 +51,112 @@ private enum Step { END, RECORD, FORGET }
     private Instant nextLook = Instant.EPOCH;
     private Duration unrecorded = Duration.ZERO;
 
-/// The progress of the latest look, and the time since the one before it.
-private Step step = Step.END;
+    /// The progress of the latest look, and the time since the one before it.
+    private Step step = Step.END;
 
-private Duration passed = Duration.ZERO;
+    private Duration passed = Duration.ZERO;
 
-/// The missed edges that this look has yet to judge.
-private final Deque<ReplicaId> missed = new ArrayDeque<>();
+    /// The missed edges that this look has yet to judge.
+    private final Deque<ReplicaId> missed = new ArrayDeque<>();
 
-    AbsentEdges(Settings settings, Presence peers, Times time, Contents data, ReplicaOutput output) {
+    AbsentEdges(
+            Settings settings, Presence peers, Times time, Contents data, ReplicaOutput output) {
         this.peers = peers;
         this.time = time;
         this.data = data;
         this.output = output;
-        
+
         forgetAfter = settings.edges().forgetAfter();
         recordEvery =
                 Collections.min(List.of(Durations.fraction(forgetAfter, RECORDS), LONGEST_PAUSE));
     }
 
+    @Override
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
 
     @Override
-public Work needs() { return Work.MAINTAIN; }
+    public boolean repeats() {
+        return true;
+    }
 
-@Override
-public boolean repeats() { return true; }
+    @Override
+    public boolean look() {
+        if (!peers.servesEdges() || time.steady().isBefore(nextLook)) {
+            return false;
+        }
+        // A longer time is a pause of this hub, or a time without edges.
+        passed =
+                Collections.min(
+                        List.of(Duration.between(looked, time.steady()), time.greetings(5)));
+        looked = time.steady();
+        nextLook = looked.plus(time.greetings(1));
+        step = Step.END;
+        missed.clear();
+        return true;
+    }
 
-@Override
-public boolean look() {
-if (!peers.servesEdges() || time.steady().isBefore(nextLook)) { return false; }
-// A longer time is a pause of this hub, or a time without edges.
-passed = Collections.min(List.of(Duration.between(looked, time.steady()), time.greetings(5)));
-looked = time.steady();
-nextLook = looked.plus(time.greetings(1));
-step = Step.END;
-missed.clear();
-return true; }
+    @Override
+    public @Nullable Due next() {
+        Due due = null;
+        if (step == Step.END) {
+            step = Step.RECORD;
+            due = endAbsences();
+        }
+        if (due == null && step == Step.RECORD) {
+            step = Step.FORGET;
+            due = recordTime();
+        }
+        return due == null ? forget() : due;
+    }
 
-@Override
-public @Nullable Due next() {
-Due due = null;
-if (step == Step.END) { step = Step.RECORD; due = endAbsences(); }
-if (due == null && step == Step.RECORD) { step = Step.FORGET; due = recordTime(); }
-return due == null ? forget() : due; }
+    private @Nullable Due endAbsences() {
+        var heard = peers.heard();
+        var isCounting = isCounting();
+        Predicate<ReplicaId> isOver =
+                edge -> heard.contains(edge) || isCounting && !data.membership().remains(edge);
+        var absences = read();
+        return absences.has(isOver) ? new Due(absences.end(isOver)) : null;
+    }
 
-private @Nullable Due endAbsences() {
-var heard = peers.heard();
-var isCounting = isCounting();
-Predicate<ReplicaId> isOver = edge -> heard.contains(edge) || isCounting && !data.membership().remains(edge);
-var absences = read();
-return absences.has(isOver) ? new Due(absences.end(isOver)) : null; }
+    private @Nullable Due recordTime() {
+        if (!isCounting()) {
+            return null;
+        }
+        unrecorded = unrecorded.plus(passed);
+        if (unrecorded.compareTo(recordEvery) < 0) {
+            return null;
+        }
+        data.membership().edges().keySet().stream().filter(this::isMissed).forEach(missed::add);
+        if (missed.isEmpty()) {
+            unrecorded = Duration.ZERO;
+            return null;
+        }
+        return new Due(
+                read().advance(unrecorded, List.copyOf(missed)),
+                2,
+                () -> unrecorded = Duration.ZERO);
+    }
 
-private @Nullable Due recordTime() {
-if (!isCounting()) { return null; }
-unrecorded = unrecorded.plus(passed);
-if (unrecorded.compareTo(recordEvery) < 0) { return null; }
-data.membership().edges().keySet().stream().filter(this::isMissed).forEach(missed::add);
-if (missed.isEmpty()) { unrecorded = Duration.ZERO; return null; }
-return new Due(read().advance(unrecorded, List.copyOf(missed)), 2, () -> unrecorded = Duration.ZERO); }
+    private @Nullable Due forget() {
+        if (!missed.isEmpty()) {
+            var absences = read();
+            missed.removeIf(edge -> absences.lengthOf(edge).compareTo(forgetAfter) < 0);
+        }
+        var edge = missed.poll();
+        return edge == null
+                ? null
+                : new Due(
+                        new Transaction.Forgotten(edge),
+                        1,
+                        () ->
+                                output.note(
+                                        "forgetting %s: it has been absent for edge.forget-after"
+                                                .formatted(edge)));
+    }
 
-private @Nullable Due forget() {
-if (!missed.isEmpty()) { var absences = read(); missed.removeIf(edge -> absences.lengthOf(edge).compareTo(forgetAfter) < 0); }
-var edge = missed.poll();
-return edge == null ? null : new Due(new Transaction.Forgotten(edge), 1, () -> output.note("forgetting %s: it has been absent for edge.forget-after".formatted(edge))); }
-
-private boolean isCounting() {
+    private boolean isCounting() {
 
         return forgetAfter.isPositive()
                 && peers.isListening()
@@ -121,11 +165,8 @@ private boolean isCounting() {
     }
 
     private EdgeAbsences read() {
-        return EdgeAbsences.of(
-                data.get(EdgeAbsences.RUNNING), data.get(EdgeAbsences.ABSENT));
+        return EdgeAbsences.of(data.get(EdgeAbsences.RUNNING), data.get(EdgeAbsences.ABSENT));
     }
-
-
 
     /// Only an operator forgets an edge with neighbours. They may have seen each other's updates,
     /// and their successors would repeat these in any order.

@@ -3,7 +3,6 @@ package io.minidote.server.members;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

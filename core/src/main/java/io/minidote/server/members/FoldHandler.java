@@ -14,8 +14,6 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -23,9 +21,11 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Issues the [fold marks][io.minidote.membership.Folds] of retired replicas. When a mark is stable, it drops the data
-/// that this replica has kept only for the retired one, and runs a [FoldPass].
+/// Issues the [fold marks][io.minidote.membership.Folds] of retired replicas. When a mark is
+/// stable, it drops the data that this replica has kept only for the retired one, and runs a
+/// [FoldPass].
 final class FoldHandler implements Duty {
 
     /// A step of a pass takes up to about a thousand keys, in a millisecond or two.
@@ -55,10 +55,18 @@ final class FoldHandler implements Duty {
 
     private Instant nextStep = Instant.MIN;
 
-/// The retired replicas whose marks the latest look has found due.
-private final Deque<ReplicaId> unmarked = new ArrayDeque<>();
+    /// The retired replicas whose marks the latest look has found due.
+    private final Deque<ReplicaId> unmarked = new ArrayDeque<>();
 
-    FoldHandler(LifeState life, Presence peers, Times time, Known knowledge, Contents data, Transfers exchange, Merges merges, Issuer issuer) {
+    FoldHandler(
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Transfers exchange,
+            Merges merges,
+            Issuer issuer) {
         this.life = life;
         this.peers = peers;
         this.time = time;
@@ -71,32 +79,51 @@ private final Deque<ReplicaId> unmarked = new ArrayDeque<>();
     }
 
     @Override
-public Work needs() { return Work.MAINTAIN; }
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
 
-@Override
-public boolean repeats() { return true; }
+    @Override
+    public boolean repeats() {
+        return true;
+    }
 
-private boolean hasWork() { return !data.membership().retired().isEmpty() && !life.hasEnded(); }
+    private boolean hasWork() {
+        return !data.membership().retired().isEmpty() && !life.hasEnded();
+    }
 
-/// The first of the reachable hubs issues the marks.
-@Override
-public boolean look() {
-if (!hasWork()) { return false; // nearly always
-}
-if (mergesSeen != merges.count()) { mergesSeen = merges.count(); begin(); }
-if (pass.origins().size() >= data.membership().retired().size() || time.steady().isBefore(nextIssue)) { return false; }
-nextIssue = time.steady().plus(time.reports(1));
-unmarked.clear();
-unmarked.addAll(data.folds().due(data.membership(), knowledge.stable()));
-return !unmarked.isEmpty() && !peers.isEdge() && peers.turn() == 0; }
+    /// The first of the reachable hubs issues the marks.
+    @Override
+    public boolean look() {
+        if (!hasWork()) {
+            return false; // nearly always
+        }
+        if (mergesSeen != merges.count()) {
+            mergesSeen = merges.count();
+            begin();
+        }
+        if (pass.origins().size() >= data.membership().retired().size()
+                || time.steady().isBefore(nextIssue)) {
+            return false;
+        }
+        nextIssue = time.steady().plus(time.reports(1));
+        unmarked.clear();
+        unmarked.addAll(data.folds().due(data.membership(), knowledge.stable()));
+        return !unmarked.isEmpty() && !peers.isEdge() && peers.turn() == 0;
+    }
 
-@Override
-public @Nullable Due next() { var retired = unmarked.poll();
-return retired == null ? null : new Due(data.folds().mark(retired, data.nextDot())); }
+    @Override
+    public @Nullable Due next() {
+        var retired = unmarked.poll();
+        return retired == null ? null : new Due(data.folds().mark(retired, data.nextDot()));
+    }
 
-/// Continues the pass over the keys, or begins one for the marks that have become stable.
-void sweep() { if (!hasWork()) { return; }
-var retired = data.membership().retired().size();
+    /// Continues the pass over the keys, or begins one for the marks that have become stable.
+    void sweep() {
+        if (!hasWork()) {
+            return;
+        }
+        var retired = data.membership().retired().size();
         if (pass.origins().size() < retired && !knowledge.stable().equals(searched)) {
             searched = knowledge.stable();
             if (data.folds().within(searched).size() > pass.origins().size()) {
@@ -104,9 +131,7 @@ var retired = data.membership().retired().size();
             }
         }
         // A merge would have to visit each folded key again.
-        if (!pass.isDone()
-                && !time.steady().isBefore(nextStep)
-                && !exchange.isFetching()) {
+        if (!pass.isDone() && !time.steady().isBefore(nextStep) && !exchange.isFetching()) {
             nextStep = time.steady().plus(PAUSE);
             issuer.endShared();
             merges.folded(pass.step(knowledge.stable()));
@@ -116,7 +141,6 @@ var retired = data.membership().retired().size();
     boolean isIdle() {
         return pass.isDone();
     }
-
 
     private void begin() {
         var origins = data.folds().within(knowledge.stable());

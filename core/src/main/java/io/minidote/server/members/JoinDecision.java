@@ -5,13 +5,12 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.peers.Greeted;
-import io.minidote.server.peers.Presence;
-import io.minidote.server.peers.Silence;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.Settings;
-
+import io.minidote.server.peers.Greeted;
+import io.minidote.server.peers.Presence;
+import io.minidote.server.peers.Silence;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,11 +20,10 @@ import io.minidote.server.peers.Greeted;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Carries out what [JoinDecision] decides, and admits other replicas.
 final class JoinHandler implements Duty {
@@ -49,7 +48,7 @@ final class JoinHandler implements Duty {
     private final RemovalDecision removalDecision;
     private final Issuer issuer;
     private final RemovalHandler removalHandler;
-    
+
     private final UpgradeHandler upgradeHandler;
     private final FalseHistories histories;
     private Instant nextStep = Instant.EPOCH;
@@ -57,13 +56,23 @@ final class JoinHandler implements Duty {
     /// Whether this edge fetches a state as soon as a hub has told it the time.
     private boolean awaitsTime;
 
-/// The founding or the own join that the latest look has decided on.
-private @Nullable Transaction own;
+    /// The founding or the own join that the latest look has decided on.
+    private @Nullable Transaction own;
 
     JoinHandler(
-            ReplicaId self, Settings settings, Life life, Presence peers, Times time, Contents data, Exchange exchange, ReplicaOutput output, HistoryConflicts conflicts, JoinDecision joinDecision, RemovalDecision removalDecision, Issuer issuer,
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Presence peers,
+            Times time,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            HistoryConflicts conflicts,
+            JoinDecision joinDecision,
+            RemovalDecision removalDecision,
+            Issuer issuer,
             RemovalHandler removalHandler,
-            
             UpgradeHandler upgradeHandler,
             FalseHistories histories) {
         this.histories = histories;
@@ -80,33 +89,41 @@ private @Nullable Transaction own;
         this.removalDecision = removalDecision;
         this.issuer = issuer;
         this.removalHandler = removalHandler;
-        
+
         this.upgradeHandler = upgradeHandler;
     }
 
     /// Continues as a new replica if this one was admitted in another role than its settings have.
-void checkRole() { var admitted = data.published().membership().role(self);
-if (life.isComplete() && !admitted.equals(settings.role())) {
-life.renew("%s was admitted as %s".formatted(self, admitted)); } }
+    void checkRole() {
+        var admitted = data.published().membership().role(self);
+        if (life.isComplete() && !admitted.equals(settings.role())) {
+            life.renew("%s was admitted as %s".formatted(self, admitted));
+        }
+    }
 
     @Override
-public Work needs() { return Work.ISSUE; }
+    public Work needs() {
+        return Work.ISSUE;
+    }
 
-@Override
-public @Nullable Due next() { return own == null ? null : new Due(own); }
+    @Override
+    public @Nullable Due next() {
+        return own == null ? null : new Due(own);
+    }
 
-/// Takes the next step of a replica that is not complete, if it is due.
-@Override
-public boolean look() { own = null;
+    /// Takes the next step of a replica that is not complete, if it is due.
+    @Override
+    public boolean look() {
+        own = null;
         if (awaitsTime && !lacksTime()) {
             awaitsTime = false;
             nextStep = time.steady();
         }
-        if (!life.isComplete()
-                && !life.hasEnded()
-                && !time.steady().isBefore(nextStep)) {
-            nextStep = time.steady().plus(settings.limits().helloEvery()); step(); }
-return own != null;
+        if (!life.isComplete() && !life.hasEnded() && !time.steady().isBefore(nextStep)) {
+            nextStep = time.steady().plus(settings.limits().helloEvery());
+            step();
+        }
+        return own != null;
     }
 
     private void step() {
@@ -144,8 +161,7 @@ return own != null;
             upgradeHandler.tell(donor);
             output.send(
                     donor.name(),
-                    new PeerMessage.AskToJoin(
-                            data.published().clock(), settings.role()));
+                    new PeerMessage.AskToJoin(data.published().clock(), settings.role()));
         });
         awaitsTime = lacksTime();
         if (life.phase() == Phase.EMPTY && !awaitsTime) {
@@ -160,8 +176,11 @@ return own != null;
 
     /// Handles the greeting of a peer: its name and progress.
     void greeted(Greeted greeting, boolean isNews) {
-joinDecision.greeted(greeting, data.membership().cluster());
-if (isNews) { nextStep = time.steady(); } }
+        joinDecision.greeted(greeting, data.membership().cluster());
+        if (isNews) {
+            nextStep = time.steady();
+        }
+    }
 
     /// Admits a replica that asks to join, or refuses it.
     ///
@@ -196,8 +215,7 @@ if (isNews) { nextStep = time.steady(); } }
             return;
         }
         var refusal =
-                removalDecision.keepsOut(
-                        replica, brings, data.membership(), data.delivered());
+                removalDecision.keepsOut(replica, brings, data.membership(), data.delivered());
         if (refusal.isPresent()) {
             output.send(replica.name(), new PeerMessage.Refused(refusal.get()));
             removalDecision

@@ -23,7 +23,6 @@ import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.strong.StrongHandler;
 import io.minidote.transaction.Transaction;
-
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -59,7 +58,18 @@ final class LeaveHandler {
     private Optional<Instant> announced = Optional.empty();
 
     LeaveHandler(
-            ReplicaId self, Life life, Presence peers, Times time, Known knowledge, Contents data, Transfers exchange, ReplicaOutput output, OwnHistory history, HistoryConflicts conflicts, RemovalDecision removalDecision, Issuer issuer,
+            ReplicaId self,
+            Life life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Transfers exchange,
+            ReplicaOutput output,
+            OwnHistory history,
+            HistoryConflicts conflicts,
+            RemovalDecision removalDecision,
+            Issuer issuer,
             RightsHandler rightsHandler,
             StrongHandler strong) {
         this.self = self;
@@ -80,10 +90,7 @@ final class LeaveHandler {
 
     /// @param donors the members whose state this replica could fetch afterwards
     void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
-        var opponent =
-                conflicts.all().keySet().stream()
-                        .filter(peers::isCompleteHub)
-                        .findFirst();
+        var opponent = conflicts.all().keySet().stream().filter(peers::isCompleteHub).findFirst();
         if (opponent.isPresent() && !life.hasEnded() && !life.isLeaving()) {
             // That hub takes no update from here, so the successor reissues them.
             output.replyNow(request.id(), new Response.Left());
@@ -137,8 +144,7 @@ final class LeaveHandler {
             }
         }
         if (mayHaveTicket && !life.isLeaving() && mayIssue()) {
-            mayHaveTicket =
-                    ticketOf(self).flatMap(it -> issuer.issue(it.withdrawal())).isPresent();
+            mayHaveTicket = ticketOf(self).flatMap(it -> issuer.issue(it.withdrawal())).isPresent();
         }
     }
 
@@ -245,12 +251,10 @@ final class LeaveHandler {
     private boolean isConfirmedByOne(Leave leave) {
         var patience = time.greetings(ALL_CONFIRM_WITHIN);
         return announced
-                        .filter(at ->
-                                isLate(leave) || time.steady().isAfter(at.plus(patience)))
+                        .filter(at -> isLate(leave) || time.steady().isAfter(at.plus(patience)))
                         .isPresent()
                 && peers.heardHubs().stream()
-                        .anyMatch(member ->
-                                knowledge.reported(member).covers(leave.needed));
+                        .anyMatch(member -> knowledge.reported(member).covers(leave.needed));
     }
 
     private void end(Leave leave) {
@@ -263,8 +267,7 @@ final class LeaveHandler {
     }
 
     private Optional<String> behind(Leave leave) {
-        return removalDecision.behind(
-                leave.needed, data.membership(), exchange.peers());
+        return removalDecision.behind(leave.needed, data.membership(), exchange.peers());
     }
 
     private boolean isLate(Leave leave) {

@@ -16,8 +16,8 @@ final class LevelAnnouncement implements Duty {
     private final Settings settings;
     private final Contents data;
 
-/// The latest announcements to which this replica had nothing to add.
-private @Nullable Upgrade settled;
+    /// The latest announcements to which this replica had nothing to add.
+    private @Nullable Upgrade settled;
 
     LevelAnnouncement(ReplicaId self, Settings settings, Contents data) {
         this.self = self;
@@ -25,30 +25,50 @@ private @Nullable Upgrade settled;
         this.data = data;
     }
 
-@Override
-public Work needs() { return Work.TAKE_DUTIES; }
+    @Override
+    public Work needs() {
+        return Work.TAKE_DUTIES;
+    }
 
-@Override
-public boolean look() {
-var upgrade = data.upgrade();
-if (upgrade == settled) { return false; // nearly always
-}
-var release = settings.release();
-if (!release.announces() || isLengthKnown() && upgrade.requiredBy(self) >= release.level()) { settled = upgrade; return false; }
-return data.membership().remains(self); }
+    @Override
+    public boolean look() {
+        var upgrade = data.upgrade();
+        if (upgrade == settled) {
+            return false; // nearly always
+        }
+        var release = settings.release();
+        if (!release.announces()
+                || isLengthKnown() && upgrade.requiredBy(self) >= release.level()) {
+            settled = upgrade;
+            return false;
+        }
+        return data.membership().remains(self);
+    }
 
-private int largest() { return settings.limits().transactionBytes(); }
+    private int largest() {
+        return settings.limits().transactionBytes();
+    }
 
-private boolean isLengthKnown() { return data.upgrade().largest().getOrDefault(self, 0) == largest(); }
+    private boolean isLengthKnown() {
+        return data.upgrade().largest().getOrDefault(self, 0) == largest();
+    }
 
-@Override
-public @Nullable Due next() {
-var upgrade = data.upgrade();
-var level = settings.release().level();
-var required = upgrade.requiredBy(self);
-var common = upgrade.hold().limit(level);
-for (var member : upgrade.members()) { if (!member.equals(self)) { common = Math.min(common, upgrade.acceptedBy(member)); } }
-if (isLengthKnown() && common <= required && upgrade.acceptedBy(self) >= level) { return null; }
-var before = data.get(Upgrade.key(self));
-return new Due(Upgrade.announcement(self, before, level, Math.max(common, required), largest())); }
+    @Override
+    public @Nullable Due next() {
+        var upgrade = data.upgrade();
+        var level = settings.release().level();
+        var required = upgrade.requiredBy(self);
+        var common = upgrade.hold().limit(level);
+        for (var member : upgrade.members()) {
+            if (!member.equals(self)) {
+                common = Math.min(common, upgrade.acceptedBy(member));
+            }
+        }
+        if (isLengthKnown() && common <= required && upgrade.acceptedBy(self) >= level) {
+            return null;
+        }
+        var before = data.get(Upgrade.key(self));
+        return new Due(
+                Upgrade.announcement(self, before, level, Math.max(common, required), largest()));
+    }
 }

@@ -15,8 +15,8 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.Issuer;
 import io.minidote.server.data.Merges;
-import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.OwnWrites;
+import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.WriteCopies;
 import io.minidote.server.data.Writer;
 import io.minidote.server.duties.RightsHandler;
@@ -31,7 +31,6 @@ import io.minidote.server.peers.Greeted;
 import io.minidote.server.peers.Peers;
 import io.minidote.server.time.Times;
 import io.minidote.strong.StrongHandler;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +38,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/// The changes of the members: joins, leaves, removals and folds, the announcements of each, and the
-/// return of a node that was forgotten.
+/// The changes of the members: joins, leaves, removals and folds, the announcements of each, and
+/// the return of a node that was forgotten.
 ///
 /// The members themselves are data: only delivered transactions change the [Membership]. All state
 /// of this part may be lost in a crash, and the next steps follow from that data again.
@@ -50,12 +49,13 @@ public final class Members implements Admissions {
     private final Known knowledge;
     private final Contents data;
     private final WriteCopies copies;
-private final Issuer issuer;
+    private final Issuer issuer;
 
     /// At most one cluster is founded for each list of founders.
     private final JoinDecision joinDecision;
 
-    /// No member is forgotten while this replica or a reachable member hears it, unless it is expelled.
+    /// No member is forgotten while this replica or a reachable member hears it, unless it is
+    /// expelled.
     private final RemovalDecision removalDecision;
 
     private final JoinHandler joins;
@@ -67,7 +67,7 @@ private final Issuer issuer;
     private final AbsentEdges absentEdges;
     private final FoldHandler folds;
     private final UpgradeHandler upgrades;
-private final SiteAnnouncement site;
+    private final SiteAnnouncement site;
 
     /// An archived update is reissued at most once, and only when its earlier replicas are retired.
     private final ReissueHandler reissues;
@@ -76,7 +76,22 @@ private final SiteAnnouncement site;
     private final ReturnHandler returns;
 
     public Members(
-            ReplicaId self, Settings settings, Life life, Peers peers, Times time, Known knowledge, Contents data, Exchange exchange, ReplicaOutput output, Inbox inbox, Merges merges, WriteCopies copies, OwnWrites ownWrites, OwnHistory history, HistoryConflicts conflicts, Writer writer,
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Peers peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Inbox inbox,
+            Merges merges,
+            WriteCopies copies,
+            OwnWrites ownWrites,
+            OwnHistory history,
+            HistoryConflicts conflicts,
+            Writer writer,
             RightsHandler rightsHandler,
             StrongHandler strong,
             Accusations accusations,
@@ -85,19 +100,79 @@ private final SiteAnnouncement site;
         this.knowledge = knowledge;
         this.data = data;
         this.copies = copies;
-issuer = writer;
+        issuer = writer;
         joinDecision = new JoinDecision(self, settings, peers);
         removalDecision = new RemovalDecision(self, settings.limits(), peers);
-        leaves = new LeaveHandler(self, life, peers, time, knowledge, data, exchange, output, history, conflicts, removalDecision, writer, rightsHandler, strong);
-        removals = new RemovalHandler(self, settings, life, peers, time, knowledge, data, exchange, output, inbox, ownWrites, conflicts, removalDecision, writer, leaves, accusations);
+        leaves =
+                new LeaveHandler(
+                        self,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        history,
+                        conflicts,
+                        removalDecision,
+                        writer,
+                        rightsHandler,
+                        strong);
+        removals =
+                new RemovalHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        inbox,
+                        ownWrites,
+                        conflicts,
+                        removalDecision,
+                        writer,
+                        leaves,
+                        accusations);
         absentEdges = new AbsentEdges(settings, peers, time, data, output);
-site = new SiteAnnouncement(self, peers, data, copies);
+        site = new SiteAnnouncement(self, peers, data, copies);
         folds = new FoldHandler(life, peers, time, knowledge, data, exchange, merges, writer);
         upgrades = new UpgradeHandler(self, settings, life, data, output, writer);
-        joins = new JoinHandler(self, settings, life, peers, time, data, exchange, output, conflicts, joinDecision, removalDecision, writer, removals, upgrades, histories);
+        joins =
+                new JoinHandler(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        data,
+                        exchange,
+                        output,
+                        conflicts,
+                        joinDecision,
+                        removalDecision,
+                        writer,
+                        removals,
+                        upgrades,
+                        histories);
         reissueFloor = new ReissueFloor(time, data);
-        reissues = new ReissueHandler(self, life, time, data, output, removalDecision, writer, writer.evictor, reissueFloor);
-        returns = new ReturnHandler(self, life, data, output, ownWrites, removals.removalWait, reissueFloor);
+        reissues =
+                new ReissueHandler(
+                        self,
+                        life,
+                        time,
+                        data,
+                        output,
+                        removalDecision,
+                        writer,
+                        writer.evictor,
+                        reissueFloor);
+        returns =
+                new ReturnHandler(
+                        self, life, data, output, ownWrites, removals.removalWait, reissueFloor);
     }
 
     // --- a step
@@ -106,10 +181,16 @@ site = new SiteAnnouncement(self, peers, data, copies);
         removals.removalWait.tick();
     }
 
-    /// Takes the steps that are due. Removals come before joins, because a join may wait for the name
-    /// of a removed member.
+    /// Takes the steps that are due. Removals come before joins, because a join may wait for the
+    /// name of a removed member.
     public void step() {
-        issuer.perform(absentEdges); issuer.perform(removals); issuer.perform(folds); folds.sweep(); issuer.perform(joins); upgrades.announce(); issuer.perform(site);
+        issuer.perform(absentEdges);
+        issuer.perform(removals);
+        issuer.perform(folds);
+        folds.sweep();
+        issuer.perform(joins);
+        upgrades.announce();
+        issuer.perform(site);
     }
 
     /// The phase of this replica has changed with the published view.
@@ -146,7 +227,8 @@ site = new SiteAnnouncement(self, peers, data, copies);
         leaves.rebuild(request, donors);
     }
 
-    public void wantHold(boolean holds) { upgrades.wantHold(holds);
+    public void wantHold(boolean holds) {
+        upgrades.wantHold(holds);
     }
 
     /// Holds the format level or releases it, and returns the reason if that is refused.
@@ -170,7 +252,7 @@ site = new SiteAnnouncement(self, peers, data, copies);
     }
 
     /// A member has sent the sites of all members.
-public void toldSites(SortedMap<ReplicaId, String> sites) {
+    public void toldSites(SortedMap<ReplicaId, String> sites) {
         joinDecision.nearDonors.told(sites, copies.rule().site(), time.steady());
     }
 
@@ -180,8 +262,8 @@ public void toldSites(SortedMap<ReplicaId, String> sites) {
 
     /// @param brings the clock of the replica that asks
     public void askedToJoin(ReplicaId from, VectorClock brings, Role role) {
- joins.join(from, brings, role);
- }
+        joins.join(from, brings, role);
+    }
 
     public void refused(String why) {
         joinDecision.refused(why);
@@ -216,7 +298,8 @@ public void toldSites(SortedMap<ReplicaId, String> sites) {
     /// The members for a status, with the retired ones last.
     public List<Member> status() {
         return folds.inOrder(
-                removalDecision.members(data.membership(), data.delivered(), knowledge::confirmedBy));
+                removalDecision.members(
+                        data.membership(), data.delivered(), knowledge::confirmedBy));
     }
 
     @Override

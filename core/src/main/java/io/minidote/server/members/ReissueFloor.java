@@ -3,7 +3,6 @@ package io.minidote.server.members;
 import io.minidote.clock.VectorClock;
 import io.minidote.server.data.Contents;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.Optional;
 

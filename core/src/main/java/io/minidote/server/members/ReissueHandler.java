@@ -29,8 +29,6 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import io.minidote.transaction.UnsentUpdate;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -39,6 +37,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Reissues updates of earlier replicas of this node, unless the cluster has them: from the earlier
 /// replica itself, or because they have been reissued before.
@@ -66,7 +65,16 @@ final class ReissueHandler {
     private final Evictor evictor;
     private final ReissueFloor floor;
 
-    ReissueHandler(ReplicaId self, LifeState life, Times time, Contents data, ReplicaOutput output, RemovalDecision removalDecision, Writer writer, Evictor evictor, ReissueFloor floor) {
+    ReissueHandler(
+            ReplicaId self,
+            LifeState life,
+            Times time,
+            Contents data,
+            ReplicaOutput output,
+            RemovalDecision removalDecision,
+            Writer writer,
+            Evictor evictor,
+            ReissueFloor floor) {
         this.floor = floor;
         this.evictor = evictor;
         this.self = self;
@@ -131,8 +139,7 @@ final class ReissueHandler {
         for (var author :
                 List.of(update.last().replica(), ReissuedDots.original(update).replica())) {
             var real = request.dots().nameInEffects(author);
-            if (real.equals(author)
-                    || !data.delivered().covers(update.after().cutTo(author, 0))) {
+            if (real.equals(author) || !data.delivered().covers(update.after().cutTo(author, 0))) {
                 earlier.add(real);
             }
         }
@@ -221,7 +228,8 @@ final class ReissueHandler {
     /// effects: they are there, and its transaction only records that nothing is missing.
     private ReissueDraft draft(
             Tagged<Transaction> update, Dot first, ReissuedDots dots, ArchivedKeys keys) {
-        return new ReissueDraft(writer.basis(),
+        return new ReissueDraft(
+                writer.basis(),
                 isAnswered(update) ? update.with(update.payload().only(_ -> false)) : update,
                 dots,
                 keys,
@@ -259,11 +267,7 @@ final class ReissueHandler {
             }
             var draft =
                     isFirstOfKeys
-                            ? draft(
-                                    unsent.update(),
-                                    data.nextDot(),
-                                    request.dots(),
-                                    request.keys())
+                            ? draft(unsent.update(), data.nextDot(), request.dots(), request.keys())
                             : blindDraft(request, unsent);
             if (changesKeys(draft)) {
                 changing.addAll(keys);
@@ -307,8 +311,7 @@ final class ReissueHandler {
         return update.payload()
                 .once()
                 .flatMap(once ->
-                        data.answers()
-                                .find(once.request(), SealedAnswer.user(once.answer())))
+                        data.answers().find(once.request(), SealedAnswer.user(once.answer())))
                 .isPresent();
     }
 

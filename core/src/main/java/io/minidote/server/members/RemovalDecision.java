@@ -4,12 +4,11 @@ import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.server.peers.Presence;
-import io.minidote.server.peers.Silence;
 import io.minidote.membership.Member;
 import io.minidote.membership.Membership;
+import io.minidote.server.peers.Presence;
+import io.minidote.server.peers.Silence;
 import io.minidote.transaction.Transaction;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -12,8 +12,8 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.data.Duty;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.Issuer;
-import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.OwnWrites;
+import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.Exchange;
 import io.minidote.server.integrity.Accusations;
 import io.minidote.server.integrity.HistoryConflicts;
@@ -23,8 +23,6 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Peers;
 import io.minidote.server.time.Times;
 import io.minidote.transaction.Transaction;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,6 +33,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Carries out what [RemovalDecision] decides: removes members, or starts over.
 ///
@@ -61,7 +60,7 @@ final class RemovalHandler implements Duty {
     private final HistoryConflicts conflicts;
     private final RemovalDecision removalDecision;
     private final Accusations accusations;
-    
+
     private final Issuer issuer;
     private final LeaveHandler leaveHandler;
     final RemovalWait removalWait;
@@ -82,7 +81,20 @@ final class RemovalHandler implements Duty {
     private final Map<ReplicaId, Instant> readySince = new TreeMap<>();
 
     RemovalHandler(
-            ReplicaId self, Settings settings, Life life, Peers peers, Times time, Known knowledge, Contents data, Exchange exchange, ReplicaOutput output, Inbox inbox, OwnWrites ownWrites, HistoryConflicts conflicts, RemovalDecision removalDecision, Issuer issuer,
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Peers peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            Inbox inbox,
+            OwnWrites ownWrites,
+            HistoryConflicts conflicts,
+            RemovalDecision removalDecision,
+            Issuer issuer,
             LeaveHandler leaveHandler,
             Accusations accusations) {
         this.accusations = accusations;
@@ -99,7 +111,7 @@ final class RemovalHandler implements Duty {
         this.removalDecision = removalDecision;
         this.issuer = issuer;
         this.leaveHandler = leaveHandler;
-        
+
         removalWait = new RemovalWait(self, settings, life, time, data, output, ownWrites);
     }
 
@@ -142,21 +154,27 @@ final class RemovalHandler implements Duty {
     }
 
     @Override
-public Work needs() { return Work.TAKE_DUTIES; }
+    public Work needs() {
+        return Work.TAKE_DUTIES;
+    }
 
-@Override
-public boolean repeats() { return true; }
+    @Override
+    public boolean repeats() {
+        return true;
+    }
 
-/// Does what the current membership requires: accepts nothing more from forgotten members,
-/// continues to leave, or starts over.
-@Override
-public boolean look() {
+    /// Does what the current membership requires: accepts nothing more from forgotten members,
+    /// continues to leave, or starts over.
+    @Override
+    public boolean look() {
         var membership = data.membership();
         readySince.keySet().retainAll(membership.leaving().keySet());
         membership.leaving().keySet().forEach(this::remove);
         membership.retired().keySet().forEach(this::remove);
-        if (life.hasEnded()) { return false; }
-leaveHandler.step();
+        if (life.hasEnded()) {
+            return false;
+        }
+        leaveHandler.step();
         for (var admission : admissions) {
             RemovalDecision.tookTooMuch(admission.excused(), admission.donor(), data.delivered())
                     .ifPresent(life::startOver);
@@ -168,17 +186,25 @@ leaveHandler.step();
                     .ifPresent(life::startOver);
         }
         findUnknown();
-        return true; }
+        return true;
+    }
 
-@Override
-public @Nullable Due next() {
-return removalDecision.owed(data.membership(), data.delivered(), time.steady()).or(this::retirement).map(owed -> new Due(owed, 1, () -> issued(owed))).orElse(null); }
+    @Override
+    public @Nullable Due next() {
+        return removalDecision
+                .owed(data.membership(), data.delivered(), time.steady())
+                .or(this::retirement)
+                .map(owed -> new Due(owed, 1, () -> issued(owed)))
+                .orElse(null);
+    }
 
-private void issued(Transaction owed) {
-data.membership().leaving().keySet().forEach(this::remove);
-if (owed instanceof Transaction.Ceased) {
-// A replica that has begun to leave may have sent waiting frames of an earlier one.
-data.membership().leaving().keySet().forEach(inbox::drop); } }
+    private void issued(Transaction owed) {
+        data.membership().leaving().keySet().forEach(this::remove);
+        if (owed instanceof Transaction.Ceased) {
+            // A replica that has begun to leave may have sent waiting frames of an earlier one.
+            data.membership().leaving().keySet().forEach(inbox::drop);
+        }
+    }
 
     /// Looks for a replica that a leaving member has admitted without the knowledge of this one.
     /// Its join may still arrive. If it does not, this replica fetches its state, which contains
@@ -190,9 +216,7 @@ data.membership().leaving().keySet().forEach(inbox::drop); } }
                         : removalDecision.unknown(
                                 data.membership(),
                                 exchange.peers(),
-                                peer ->
-                                        peers.isComplete(peer)
-                                                && !conflicts.contains(peer));
+                                peer -> peers.isComplete(peer) && !conflicts.contains(peer));
         unknownSince = unknown.map(_ -> unknownSince.orElse(time.steady()));
         if (unknownSince.filter(this::isLongAgo).isPresent()) {
             exchange.fetcher().begin(unknown.orElseThrow());
@@ -222,8 +246,7 @@ data.membership().leaving().keySet().forEach(inbox::drop); } }
 
     private Transaction retirement(ReplicaId leaver) {
         var membership = data.membership();
-        return !peers.isEdge(leaver)
-                        && membership.hasUnreported(self, data.delivered())
+        return !peers.isEdge(leaver) && membership.hasUnreported(self, data.delivered())
                 ? RemovalDecision.report(membership, data.delivered())
                 : new Transaction.Retired(leaver, data.delivered().get(leaver));
     }
@@ -324,9 +347,7 @@ data.membership().leaving().keySet().forEach(inbox::drop); } }
                         && !data.membership().ended().contains(forgotten)
                         && !peers.isOrWasEdge(forgotten);
         peers.greetedForgotten(forgotten, isElsewhere);
-        if (isElsewhere
-                && !life.hasEnded()
-                && isOutnumberedBy(peers.forgottenElsewhere())) {
+        if (isElsewhere && !life.hasEnded() && isOutnumberedBy(peers.forgottenElsewhere())) {
             life.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));
@@ -345,9 +366,7 @@ data.membership().leaving().keySet().forEach(inbox::drop); } }
     /// The other hubs of this replica's side that have no successor, as far as it knows.
     private List<ReplicaId> left() {
         return data.published().membership().hubs().stream()
-                .filter(each ->
-                        !each.name().equals(self.name())
-                                && !peers.hasSuccessor(each))
+                .filter(each -> !each.name().equals(self.name()) && !peers.hasSuccessor(each))
                 .toList();
     }
 
@@ -357,9 +376,7 @@ data.membership().leaving().keySet().forEach(inbox::drop); } }
         var membership = data.published().membership();
         var named = new TreeSet<>(membership.hubs());
         var mayClaim =
-                membership.isEdge(self)
-                        ? !membership.isOrWasEdge(peer)
-                        : named.contains(self);
+                membership.isEdge(self) ? !membership.isOrWasEdge(peer) : named.contains(self);
         if (mayClaim && !life.hasEnded()) {
             if (membership.remains(peer)) {
                 named.add(peer);

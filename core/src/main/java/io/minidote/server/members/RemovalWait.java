@@ -4,11 +4,10 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
-import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.OwnWrites;
+import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.life.Life;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +46,14 @@ final class RemovalWait {
     private final Map<ReplicaId, Answer> answers = new TreeMap<>();
     private Optional<Verdict> verdict = Optional.empty();
 
-    RemovalWait(ReplicaId self, Settings settings, Life life, Times time, Contents data, ReplicaOutput output, OwnWrites ownWrites) {
+    RemovalWait(
+            ReplicaId self,
+            Settings settings,
+            Life life,
+            Times time,
+            Contents data,
+            ReplicaOutput output,
+            OwnWrites ownWrites) {
         this.self = self;
         this.settings = settings;
         this.life = life;

@@ -5,10 +5,9 @@ import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.server.data.Contents;
-import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.OwnWrites;
+import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.life.Life;
-
 import java.util.Optional;
 
 /// Keeps a node that returns from serving without its own acknowledged writes.
@@ -31,7 +30,14 @@ final class ReturnHandler {
 
     private Action.Returning told = Action.Returning.READY;
 
-    ReturnHandler(ReplicaId self, Life life, Contents data, ReplicaOutput output, OwnWrites ownWrites, RemovalWait removalWait, ReissueFloor floor) {
+    ReturnHandler(
+            ReplicaId self,
+            Life life,
+            Contents data,
+            ReplicaOutput output,
+            OwnWrites ownWrites,
+            RemovalWait removalWait,
+            ReissueFloor floor) {
         this.floor = floor;
         this.self = self;
         this.life = life;

@@ -17,7 +17,6 @@ final class SiteAnnouncement implements Duty {
     private final Contents data;
     private final WriteCopies copies;
 
-
     SiteAnnouncement(ReplicaId self, Roles peers, Contents data, WriteCopies copies) {
         this.self = self;
         this.peers = peers;
@@ -25,15 +24,23 @@ final class SiteAnnouncement implements Duty {
         this.copies = copies;
     }
 
-@Override
-public Work needs() { return Work.MAINTAIN; }
+    @Override
+    public Work needs() {
+        return Work.MAINTAIN;
+    }
 
-@Override
-public boolean look() { return !site().equals(data.upgrade().sites().of(self)) && !peers.isEdge(); }
+    @Override
+    public boolean look() {
+        return !site().equals(data.upgrade().sites().of(self)) && !peers.isEdge();
+    }
 
-private String site() { return copies.rule().site(); }
+    private String site() {
+        return copies.rule().site();
+    }
 
-@Override
-public Due next() { var before = data.get(Upgrade.key(self));
-return new Due(AnnouncedSetting.SITE.announcement(self, before, site())); }
+    @Override
+    public Due next() {
+        var before = data.get(Upgrade.key(self));
+        return new Due(AnnouncedSetting.SITE.announcement(self, before, site()));
+    }
 }

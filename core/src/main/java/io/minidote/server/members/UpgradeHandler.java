@@ -6,17 +6,17 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Response;
-import io.minidote.state.ReservedBuckets;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Writer;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
-
+import io.minidote.state.ReservedBuckets;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Announces to the members what this replica accepts, and what a joining one accepts: see
 /// [Upgrade].
@@ -32,7 +32,7 @@ final class UpgradeHandler {
     private final ReplicaOutput output;
     private final Writer writer;
     private final Release release;
-private final LevelAnnouncement levelAnnouncement;
+    private final LevelAnnouncement levelAnnouncement;
 
     /// The level and the limit of the latest replicas that are about to join.
     private final SequencedMap<ReplicaId, PeerMessage.Accepts> accepting = new LinkedHashMap<>();
@@ -40,8 +40,13 @@ private final LevelAnnouncement levelAnnouncement;
     /// Whether the level must be held or released before this replica announces anything.
     private @Nullable Boolean wantedHold;
 
-
-    UpgradeHandler(ReplicaId self, Settings settings, LifeState life, Contents data, ReplicaOutput output, Writer writer) {
+    UpgradeHandler(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Contents data,
+            ReplicaOutput output,
+            Writer writer) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -49,7 +54,7 @@ private final LevelAnnouncement levelAnnouncement;
         this.output = output;
         this.writer = writer;
         release = settings.release();
-levelAnnouncement = new LevelAnnouncement(self, settings, data);
+        levelAnnouncement = new LevelAnnouncement(self, settings, data);
     }
 
     /// Tells a member what this replica accepts, before it asks to join.
@@ -57,8 +62,7 @@ levelAnnouncement = new LevelAnnouncement(self, settings, data);
         if (release.announces()) {
             output.send(
                     member.name(),
-                    new PeerMessage.Accepts(
-                            release.level(), settings.limits().transactionBytes()));
+                    new PeerMessage.Accepts(release.level(), settings.limits().transactionBytes()));
         }
     }
 
@@ -148,8 +152,6 @@ levelAnnouncement = new LevelAnnouncement(self, settings, data);
                 && data.delivered().replicas().size() == 1
                 && data.delivered().get(self) == 1;
     }
-
-
 
     private boolean issue(ReplicaId replica, int accepts, int requires, int largest) {
         var before = data.get(Upgrade.key(replica));

@@ -3,14 +3,13 @@ package io.minidote.server.peers;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.clock.ReplicaId;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The other members that are connected, that answer, and that are ready for clients. The waits of
 /// clients that change nodes ask this. A hub counts only hubs, and an edge its own site.

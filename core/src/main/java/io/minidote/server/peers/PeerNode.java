@@ -1,9 +1,8 @@
 package io.minidote.server.peers;
 
 import io.minidote.clock.ReplicaId;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /// The facts about a peer that belong to its name. They outlast a change of its replica.
 final class PeerNode {

@@ -2,14 +2,13 @@ package io.minidote.server.peers;
 
 import io.minidote.broadcast.Contact;
 import io.minidote.clock.ReplicaId;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The facts about one other replica. All times are steady times.
 final class PeerReplica implements Contact {

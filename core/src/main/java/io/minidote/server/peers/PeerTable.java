@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -14,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The rows of [Peers], and the rules by which their facts begin and lapse.
 final class PeerTable {

@@ -1,14 +1,12 @@
 package io.minidote.server.peers;
 
-import io.minidote.broadcast.Inflow;
 import io.minidote.broadcast.Contact;
 import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.broadcast.Inflow;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The one table of who is there: the connection, role, phase, pace and last contact of each peer.
 ///
@@ -246,13 +245,17 @@ public final class Peers implements Presence {
     }
 
     @Override
-public boolean isOrWasEdge(ReplicaId replica) { return members.get().isOrWasEdge(replica); }
+    public boolean isOrWasEdge(ReplicaId replica) {
+        return members.get().isOrWasEdge(replica);
+    }
 
-@Override
-public boolean isEdgeNamed(String name) { return members.get().edges().keySet().stream().anyMatch(edge -> edge.name().equals(name)); }
+    @Override
+    public boolean isEdgeNamed(String name) {
+        return members.get().edges().keySet().stream().anyMatch(edge -> edge.name().equals(name));
+    }
 
-@Override
-public boolean isHub(ReplicaId replica) {
+    @Override
+    public boolean isHub(ReplicaId replica) {
         return members.get().hubs().contains(replica);
     }
 
@@ -602,7 +605,10 @@ public boolean isHub(ReplicaId replica) {
 
     @Override
     public boolean mayBeEdge(ReplicaId replica) {
-        return members.get().contains(replica) ? isEdge(replica) : isEdgeNamed(replica.name()) || roleOf(replica.name()).map(Role::isEdge).orElse(true);
+        return members.get().contains(replica)
+                ? isEdge(replica)
+                : isEdgeNamed(replica.name())
+                        || roleOf(replica.name()).map(Role::isEdge).orElse(true);
     }
 
     @Override

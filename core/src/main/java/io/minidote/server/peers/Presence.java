@@ -2,7 +2,6 @@ package io.minidote.server.peers;
 
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.minidote.server.peers;
 
 import io.minidote.clock.ReplicaId;
-
 import java.util.List;
 import java.util.SortedSet;
 
@@ -15,12 +14,12 @@ public interface Roles {
     boolean isEdge(ReplicaId member);
 
     /// The same, also for a retired replica.
-boolean isOrWasEdge(ReplicaId replica);
+    boolean isOrWasEdge(ReplicaId replica);
 
-/// Whether the node of this name is a member as an edge.
-boolean isEdgeNamed(String name);
+    /// Whether the node of this name is a member as an edge.
+    boolean isEdgeNamed(String name);
 
-/// Whether a replica is a hub whose forgetting has not begun.
+    /// Whether a replica is a hub whose forgetting has not begun.
     boolean isHub(ReplicaId replica);
 
     /// Whether this replica is a hub, and the cluster has edges.

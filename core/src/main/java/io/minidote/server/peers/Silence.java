@@ -2,7 +2,6 @@ package io.minidote.server.peers;
 
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ExchangeLimits;
-
 import java.time.Duration;
 
 /// The lengths of a peer's silence that rules depend on, in greetings.

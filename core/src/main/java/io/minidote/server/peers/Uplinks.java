@@ -3,13 +3,12 @@ package io.minidote.server.peers;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The pace of the links between hubs and edges that are in use at this replica.
 ///

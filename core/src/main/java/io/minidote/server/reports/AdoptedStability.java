@@ -34,7 +34,13 @@ final class AdoptedStability {
     private VectorClock adopted = VectorClock.EMPTY;
     private VectorClock offered = VectorClock.EMPTY;
 
-    AdoptedStability(ReplicaId self, LifeState life, Presence peers, Knowledge knowledge, Contents data, OwnHistory history) {
+    AdoptedStability(
+            ReplicaId self,
+            LifeState life,
+            Presence peers,
+            Knowledge knowledge,
+            Contents data,
+            OwnHistory history) {
         this.self = self;
         this.life = life;
         this.peers = peers;

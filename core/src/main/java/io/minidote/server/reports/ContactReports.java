@@ -11,14 +11,14 @@ import io.minidote.server.exchange.Exchange;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Time;
-
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The reports while members are absent: which replicas this one hears, and the most that all others
-/// can have from it. With them the others remove expired keys that the absent ones can't know.
+/// The reports while members are absent: which replicas this one hears, and the most that all
+/// others can have from it. With them the others remove expired keys that the absent ones can't
+/// know.
 final class ContactReports {
 
     private final Settings settings;
@@ -33,7 +33,15 @@ final class ContactReports {
     /// The time from which on members that were silent are asked for their time again.
     private final Map<ReplicaId, Instant> asked = new TreeMap<>();
 
-    ContactReports(Settings settings, Presence peers, Time time, Knowledge knowledge, Contents data, Exchange exchange, ReplicaOutput output, OwnClocks clocks) {
+    ContactReports(
+            Settings settings,
+            Presence peers,
+            Time time,
+            Knowledge knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            OwnClocks clocks) {
         this.settings = settings;
         this.peers = peers;
         this.time = time;
@@ -48,9 +56,7 @@ final class ContactReports {
     /// member is silent.
     Optional<Stability.Contacts> contacts() {
         var membership = data.membership();
-        if (membership.members().isEmpty()
-                || !peers.isListening()
-                || peers.hearsAll()) {
+        if (membership.members().isEmpty() || !peers.isListening() || peers.hearsAll()) {
             return Optional.empty();
         }
         return Optional.of(tellContacts());
@@ -119,5 +125,4 @@ final class ContactReports {
             knowledge.report(from, report, data.delivered());
         }
     }
-
 }

@@ -8,7 +8,6 @@ import io.minidote.server.exchange.Exchange;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -24,7 +23,13 @@ final class EdgeVisits {
     private final Contents data;
     private final Exchange exchange;
 
-    EdgeVisits(ReplicaId self, Presence peers, Times time, Known knowledge, Contents data, Exchange exchange) {
+    EdgeVisits(
+            ReplicaId self,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Exchange exchange) {
         this.self = self;
         this.peers = peers;
         this.time = time;
@@ -42,10 +47,7 @@ final class EdgeVisits {
         }
         var visits = new TreeMap<ReplicaId, EdgeStatus.Visit>();
         for (var edge : data.membership().edges().keySet()) {
-            var uplink =
-                    peers.reaches(edge)
-                            ? self
-                            : exchange.routes().edges().carrier(edge);
+            var uplink = peers.reaches(edge) ? self : exchange.routes().edges().carrier(edge);
             visits.put(edge, new EdgeStatus.Visit(Optional.ofNullable(uplink), contactAgo(edge)));
         }
         return new EdgeStatus(Optional.empty(), Optional.empty(), 0, visits);

@@ -10,7 +10,6 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Presence;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +49,12 @@ final class ForwardedReports {
 
     private long latest;
 
-    ForwardedReports(Settings settings, Presence peers, Known knowledge, Contents data, ReplicaOutput output) {
+    ForwardedReports(
+            Settings settings,
+            Presence peers,
+            Known knowledge,
+            Contents data,
+            ReplicaOutput output) {
         this.peers = peers;
         this.knowledge = knowledge;
         this.data = data;

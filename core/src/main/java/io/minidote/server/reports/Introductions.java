@@ -12,7 +12,6 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.members.Admissions;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
-
 import java.util.Optional;
 
 /// The whole greeting of this replica, for a peer that has confirmed no earlier one: its phase, its
@@ -32,7 +31,19 @@ final class Introductions {
     private final OwnClocks clocks;
     private final SiteReports sites;
 
-    Introductions(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Known knowledge, Contents data, ReplicaOutput output, Admissions admissions, FalseHistories histories, OwnClocks clocks, SiteReports sites) {
+    Introductions(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            ReplicaOutput output,
+            Admissions admissions,
+            FalseHistories histories,
+            OwnClocks clocks,
+            SiteReports sites) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -57,8 +68,7 @@ final class Introductions {
                         clocks.abridged(data.published().clock(), peer),
                         addressee(peer),
                         settings.role()));
-        if (data.membership().members().stream()
-                .anyMatch(member -> member.name().equals(peer))) {
+        if (data.membership().members().stream().anyMatch(member -> member.name().equals(peer))) {
             output.send(peer, time.message());
             tellRuns(peer);
         } else if (isUnknownMember(peer)) {
@@ -73,8 +83,7 @@ final class Introductions {
     private boolean isUnknownMember(String peer) {
         var membership = data.membership();
         return !membership.leaving().isEmpty()
-                && peers
-                        .replicaOf(peer)
+                && peers.replicaOf(peer)
                         .filter(it -> !membership.contains(it) && !membership.isForgotten(it))
                         .filter(peers::isComplete)
                         .isPresent();
@@ -111,5 +120,4 @@ final class Introductions {
         var reported = knowledge.reportOf(member).clock().join(knowledge.stable());
         return reported.get(member) > count ? 0 : reported.total() - reported.get(member) + count;
     }
-
 }

@@ -4,7 +4,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.server.data.Contents;
 import io.minidote.server.exchange.Transfers;
 import io.minidote.server.members.Admissions;
-
 import java.util.function.UnaryOperator;
 
 /// The clocks of this replica as it reports them.
@@ -13,11 +12,15 @@ final class OwnClocks {
     private final Contents data;
     private final Transfers exchange;
     private final Admissions admissions;
-    
-/// Gives the events of a clock that no open or unpublished interactive transaction lacks.
-private final UnaryOperator<VectorClock> ofTransactions;
 
-    OwnClocks(Contents data, Transfers exchange, Admissions admissions, UnaryOperator<VectorClock> ofTransactions) {
+    /// Gives the events of a clock that no open or unpublished interactive transaction lacks.
+    private final UnaryOperator<VectorClock> ofTransactions;
+
+    OwnClocks(
+            Contents data,
+            Transfers exchange,
+            Admissions admissions,
+            UnaryOperator<VectorClock> ofTransactions) {
         this.data = data;
         this.exchange = exchange;
         this.admissions = admissions;
@@ -36,5 +39,4 @@ private final UnaryOperator<VectorClock> ofTransactions;
     VectorClock floor() {
         return admissions.floor(ofTransactions.apply(data.published().clock()));
     }
-
 }

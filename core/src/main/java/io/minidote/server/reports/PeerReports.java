@@ -27,8 +27,6 @@ import io.minidote.server.peers.Peers;
 import io.minidote.server.peers.Uplinks;
 import io.minidote.server.time.MachineClocks;
 import io.minidote.server.time.Time;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +38,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The reports that replicas exchange: name and progress, the updates they have, and which of these
 /// no open transaction reads beside. All of them are made from the published view.
@@ -64,12 +63,11 @@ public final class PeerReports {
     private final IdentityCheck identityCheck;
     private final Admissions admissions;
 
-
     private final FalseHistories histories;
     private final OwnClocks clocks;
-private final Introductions introductions;
-private final ContactReports contactReports;
-private final SiteReports sites;
+    private final Introductions introductions;
+    private final ContactReports contactReports;
+    private final SiteReports sites;
     private final RelayedReports relayed;
     private final StoredReports stored;
     private final EdgeVisits visits;
@@ -90,7 +88,6 @@ private final SiteReports sites;
     private VectorClock reportedStable = VectorClock.EMPTY;
     private HybridTime reportedTime = HybridTime.ZERO;
 
-
     /// Bytes of updates received since the last report.
     private long received;
 
@@ -98,7 +95,22 @@ private final SiteReports sites;
     private Optional<VectorClock> omitted = Optional.empty();
 
     public PeerReports(
-            ReplicaId self, Settings settings, LifeState life, Peers peers, Time time, Knowledge knowledge, Contents data, Exchange exchange, ReplicaOutput output, WriteCopies copies, OwnHistory history, IdentityCheck identityCheck, Admissions admissions, Accusations accusations, FalseHistories histories, UnaryOperator<VectorClock> ofTransactions) {
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Peers peers,
+            Time time,
+            Knowledge knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            WriteCopies copies,
+            OwnHistory history,
+            IdentityCheck identityCheck,
+            Admissions admissions,
+            Accusations accusations,
+            FalseHistories histories,
+            UnaryOperator<VectorClock> ofTransactions) {
         this.histories = histories;
         this.self = self;
         this.settings = settings;
@@ -115,11 +127,40 @@ private final SiteReports sites;
         uplinks = peers.uplinks();
         forwarded = new ForwardedReports(settings, peers, knowledge, data, output);
         adopted = new AdoptedStability(self, life, peers, knowledge, data, history);
-        sites = new SiteReports(self, settings, life, peers, time, knowledge, data, exchange, output, copies, identityCheck, accusations, uplinks);
+        sites =
+                new SiteReports(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        copies,
+                        identityCheck,
+                        accusations,
+                        uplinks);
         clocks = new OwnClocks(data, exchange, admissions, ofTransactions);
-introductions = new Introductions(self, settings, life, peers, time, knowledge, data, output, admissions, histories, clocks, sites);
-contactReports = new ContactReports(settings, peers, time, knowledge, data, exchange, output, clocks);
-relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, output, visits);
+        introductions =
+                new Introductions(
+                        self,
+                        settings,
+                        life,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        output,
+                        admissions,
+                        histories,
+                        clocks,
+                        sites);
+        contactReports =
+                new ContactReports(
+                        settings, peers, time, knowledge, data, exchange, output, clocks);
+        relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, output, visits);
         stored = new StoredReports(self, life, peers, knowledge, data, output);
     }
 
@@ -168,9 +209,7 @@ relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, outpu
 
     private void noteCorrection() {
         var ahead = Duration.between(time.steady(), time.ofDay());
-        if (dayAhead != null
-                && peers.servesEdges()
-                && MachineClocks.isFar(ahead.minus(dayAhead))) {
+        if (dayAhead != null && peers.servesEdges() && MachineClocks.isFar(ahead.minus(dayAhead))) {
             uplinks.timeCorrected();
         }
         dayAhead = ahead;
@@ -270,8 +309,6 @@ relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, outpu
         uplinks.greeted(peer);
     }
 
-
-
     /// Reports without the usual pause, because this replica is about to stop.
     public void reportToAll() {
         reportTo(peers.connected());
@@ -291,9 +328,6 @@ relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, outpu
         }
     }
 
-
-
-
     /// Whether this replica has data. Without data it sends no report, or its peers would send
     /// their whole history: it fetches a state instead.
     public boolean hasData() {
@@ -308,8 +342,6 @@ relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, outpu
                 data.published().time(),
                 peers.heard());
     }
-
-
 
     /// Counts this replica's own report for stability, like that of any other member. Contacts take
     /// time to gather, and remain valid for their moment, so they are not gathered each time.
@@ -329,17 +361,14 @@ relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, outpu
 
     // --- while members are absent
 
-/// See [ContactReports#mayGive].
-public boolean mayGive(ReplicaId replica) { return contactReports.mayGive(replica); }
+    /// See [ContactReports#mayGive].
+    public boolean mayGive(ReplicaId replica) {
+        return contactReports.mayGive(replica);
+    }
 
-public void received(ReplicaId from, PeerMessage.Contacts contacts) { contactReports.received(from, contacts); }
-
-
-
-
-
-
-
+    public void received(ReplicaId from, PeerMessage.Contacts contacts) {
+        contactReports.received(from, contacts);
+    }
 
     // --- reports of the clock
 
@@ -411,8 +440,7 @@ public void received(ReplicaId from, PeerMessage.Contacts contacts) { contactRep
         var forwarded = channel.peerForwards();
         var content = channel.read(report);
         if (channel.hasBase()) {
-            content.ifPresent(
-                    it -> exchange.bounds().issued(from, it.state().clock().get(from)));
+            content.ifPresent(it -> exchange.bounds().issued(from, it.state().clock().get(from)));
         }
         var delivered = content.map(it -> expand(from, report, it, handler));
         if (hadBase && !channel.hasBase()) {
@@ -466,7 +494,8 @@ public void received(ReplicaId from, PeerMessage.Contacts contacts) { contactRep
     /// Handles a report of the updates that a peer has.
     ///
     /// @param routing empty if the peer does not choose its sources
-    public void received(ReplicaId from, PeerMessage.Delivered abridged, Optional<Routing> routing) {
+    public void received(
+            ReplicaId from, PeerMessage.Delivered abridged, Optional<Routing> routing) {
         var membership = data.membership();
         var report =
                 new PeerMessage.Delivered(
@@ -499,25 +528,44 @@ public void received(ReplicaId from, PeerMessage.Contacts contacts) { contactRep
         }
     }
 
-// --- reports that others pass on, and those on disk
+    // --- reports that others pass on, and those on disk
 
-public void received(ReplicaId from, PeerMessage.AskToRelay ask) { relayed.answer(from, ask); }
+    public void received(ReplicaId from, PeerMessage.AskToRelay ask) {
+        relayed.answer(from, ask);
+    }
 
-public void received(ReplicaId from, PeerMessage.Relayed reports) { relayed.received(from, reports); }
+    public void received(ReplicaId from, PeerMessage.Relayed reports) {
+        relayed.received(from, reports);
+    }
 
-public void received(ReplicaId from, PeerMessage.EdgeReports ofEdges) { relayed.count(from, forwarded.news(ofEdges)); forwarded.received(from, ofEdges); }
+    public void received(ReplicaId from, PeerMessage.EdgeReports ofEdges) {
+        relayed.count(from, forwarded.news(ofEdges));
+        forwarded.received(from, ofEdges);
+    }
 
-public void received(ReplicaId from, PeerMessage.HasEdgeReports has) { forwarded.received(from, has); }
+    public void received(ReplicaId from, PeerMessage.HasEdgeReports has) {
+        forwarded.received(from, has);
+    }
 
-public void restore(NavigableMap<ReplicaId, Stability.Report> reports) { stored.restore(reports); }
+    public void restore(NavigableMap<ReplicaId, Stability.Report> reports) {
+        stored.restore(reports);
+    }
 
-public void store() { stored.store(); }
+    public void store() {
+        stored.store();
+    }
 
-/// See [SiteReports#followMembers].
-public void followMembers() { sites.followMembers(); }
+    /// See [SiteReports#followMembers].
+    public void followMembers() {
+        sites.followMembers();
+    }
 
-/// See [RelayedReports#peers].
-public List<PeerState> peerStates() { return relayed.peers(); }
+    /// See [RelayedReports#peers].
+    public List<PeerState> peerStates() {
+        return relayed.peers();
+    }
 
-public EdgeStatus edgeStatus() { return visits.status(); }
+    public EdgeStatus edgeStatus() {
+        return visits.status();
+    }
 }

@@ -9,7 +9,6 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.Exchange;
 import io.minidote.server.peers.Presence;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +33,12 @@ public final class PromptReports {
     /// Covers all questions of this replica.
     private VectorClock asked = VectorClock.EMPTY;
 
-    public PromptReports(Presence peers, Contents data, Exchange exchange, ReplicaOutput output, PeerReports reports) {
+    public PromptReports(
+            Presence peers,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            PeerReports reports) {
         this.peers = peers;
         this.data = data;
         this.exchange = exchange;

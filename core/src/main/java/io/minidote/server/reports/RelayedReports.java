@@ -12,7 +12,6 @@ import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.peers.Silence;
 import io.minidote.server.time.Times;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,7 +52,15 @@ final class RelayedReports {
 
     private int rounds;
 
-    RelayedReports(ReplicaId self, Presence peers, Times time, Knowledge knowledge, Contents data, Transfers exchange, ReplicaOutput output, EdgeVisits visits) {
+    RelayedReports(
+            ReplicaId self,
+            Presence peers,
+            Times time,
+            Knowledge knowledge,
+            Contents data,
+            Transfers exchange,
+            ReplicaOutput output,
+            EdgeVisits visits) {
         this.visits = visits;
         this.self = self;
         this.peers = peers;
@@ -73,18 +80,14 @@ final class RelayedReports {
 
         var silent = new TreeSet<>(data.membership().hubs());
 
-        var reached =
-                silent.stream()
-                        .filter(hub -> peers.hasReported(hub, Silence.LATE))
-                        .toList();
+        var reached = silent.stream().filter(hub -> peers.hasReported(hub, Silence.LATE)).toList();
         silent.remove(self);
         reached.forEach(silent::remove);
         rounds++;
         if (peers.hasListened()) {
             askNext(
                     reached.stream()
-                            .filter(peer ->
-                                    !Collections.disjoint(peers.heardBy(peer), silent))
+                            .filter(peer -> !Collections.disjoint(peers.heardBy(peer), silent))
                             .toList(),
                     silent);
         }

@@ -22,8 +22,6 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.peers.Uplinks;
 import io.minidote.server.time.Times;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The reports between members with sites. Each of them gets one with every greeting. A change goes
 /// at once only to the neighbours, the [partners][SiteTopology#partners], the sources of the new
@@ -80,7 +79,20 @@ final class SiteReports {
     private Instant nextLook = Instant.MIN;
     private long opened;
 
-    SiteReports(ReplicaId self, Settings settings, LifeState life, Presence peers, Times time, Known knowledge, Contents data, Exchange exchange, ReplicaOutput output, WriteCopies copies, IdentityCheck identityCheck, Accusations accusations, Uplinks uplinks) {
+    SiteReports(
+            ReplicaId self,
+            Settings settings,
+            LifeState life,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            Exchange exchange,
+            ReplicaOutput output,
+            WriteCopies copies,
+            IdentityCheck identityCheck,
+            Accusations accusations,
+            Uplinks uplinks) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -149,9 +161,7 @@ final class SiteReports {
     /// count all members.
     Duration interval() {
         var count =
-                peers.isEdge()
-                        ? membership.members().size()
-                        : routes().topology().peers().size();
+                peers.isEdge() ? membership.members().size() : routes().topology().peers().size();
         return time.reports(1 + count / MEMBERS_PER_INTERVAL);
     }
 
@@ -189,9 +199,7 @@ final class SiteReports {
                 channel.peer.name(),
                 channel.write(
                         new ReportChannel.Content(
-                                state,
-                                data.published().time(),
-                                routes().routingFor(channel.peer)),
+                                state, data.published().time(), routes().routingFor(channel.peer)),
                         greets ? Optional.of(time.message()) : Optional.empty(),
                         confirms(channel.peer)));
     }
@@ -264,10 +272,7 @@ final class SiteReports {
         }
         nextLook = time.steady().plus(interval());
         for (var partner : partners()) {
-            var events =
-                    data.taken()
-                            .join(overdue)
-                            .lacking(knowledge.reported(partner));
+            var events = data.taken().join(overdue).lacking(knowledge.reported(partner));
             for (var origin : events.replicas()) {
                 events = routes().isQuiet(origin) ? events : events.cutTo(origin, 0);
             }
@@ -282,8 +287,7 @@ final class SiteReports {
     /// Tells a peer that may lack all data where it finds a near donor.
     void tellSites(String name) {
         var sites = data.upgrade().sites().byMember();
-        if (!sites.isEmpty()
-                && peers.replicaOf(name).filter(peers::isComplete).isEmpty()) {
+        if (!sites.isEmpty() && peers.replicaOf(name).filter(peers::isComplete).isEmpty()) {
             var remaining = new TreeMap<>(sites);
             remaining.keySet().retainAll(data.membership().hubs());
             output.send(name, new PeerMessage.Sites(remaining));

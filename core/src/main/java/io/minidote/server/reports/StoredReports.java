@@ -8,7 +8,6 @@ import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.peers.Presence;
-
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -43,7 +42,13 @@ final class StoredReports {
 
     private int left;
 
-    StoredReports(ReplicaId self, LifeState life, Presence peers, Knowledge knowledge, Contents data, ReplicaOutput output) {
+    StoredReports(
+            ReplicaId self,
+            LifeState life,
+            Presence peers,
+            Knowledge knowledge,
+            Contents data,
+            ReplicaOutput output) {
         this.self = self;
         this.life = life;
         this.peers = peers;

@@ -2,10 +2,8 @@ package io.minidote.server.time;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
-import io.minidote.server.peers.Presence;
 import io.minidote.replica.ClockComparison;
-import org.jspecify.annotations.Nullable;
-
+import io.minidote.server.peers.Presence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -15,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Derives the cluster's time of day from the clocks of the members' machines.
 ///

@@ -5,7 +5,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Membership;
-
 import java.util.NavigableMap;
 
 /// The facts that [Time] reads from the working state.

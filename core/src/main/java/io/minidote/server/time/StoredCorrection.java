@@ -6,7 +6,6 @@ import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.membership.Upgrade;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-
 import java.time.Duration;
 import java.util.List;
 

@@ -10,15 +10,14 @@ import io.minidote.replica.ClockComparison;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.server.peers.Presence;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// The owner of the [Times] of a replica. They move with each tick, with the clocks that hubs report,
-/// and with the timestamps of delivered transactions.
+/// The owner of the [Times] of a replica. They move with each tick, with the clocks that hubs
+/// report, and with the timestamps of delivered transactions.
 public final class Time implements Times {
 
     /// A hybrid time that is further ahead of the time of day comes from a wrong clock.
@@ -26,18 +25,18 @@ public final class Time implements Times {
 
     private final String node;
     private final Settings settings;
-    
-/// It gives each own transaction a later time than the one before, unless a clock was corrected.
-private final HybridClock hybrid;
+
+    /// It gives each own transaction a later time than the one before, unless a clock was
+    /// corrected.
+    private final HybridClock hybrid;
 
     /// It moves the time of day only as far as the clocks of most hubs require.
-private final MachineClocks machines;
-
+    private final MachineClocks machines;
 
     private Instant now = Instant.EPOCH;
-    
-/// It never goes back, and advances as far as [#now] does.
-private Instant steady = Instant.EPOCH;
+
+    /// It never goes back, and advances as far as [#now] does.
+    private Instant steady = Instant.EPOCH;
 
     /// The total time for which the machine was suspended. [#steady] leaves it out.
     private Duration slept = Duration.ZERO;
@@ -156,8 +155,6 @@ private Instant steady = Instant.EPOCH;
                 : ofDay.max(hybrid.last());
     }
 
-
-
     @Override
     public Duration retries(int count) {
         return Durations.times(settings.limits().retryAfter(), count);
@@ -173,52 +170,82 @@ private Instant steady = Instant.EPOCH;
         return Durations.times(settings.limits().reportEvery(), count);
     }
 
-// --- changes between ticks
+    // --- changes between ticks
 
-/// A timestamp of a peer has arrived.
-public void follow(HybridTime remote) { hybrid.follow(remote, ofDay()); }
+    /// A timestamp of a peer has arrived.
+    public void follow(HybridTime remote) {
+        hybrid.follow(remote, ofDay());
+    }
 
-/// An own transaction with this timestamp is committed.
-public void committed(HybridTime own) { hybrid.follow(own, own.instant()); }
+    /// An own transaction with this timestamp is committed.
+    public void committed(HybridTime own) {
+        hybrid.follow(own, own.instant());
+    }
 
-/// Lets the hybrid time reach the time of day, for a view.
-public void reach() { hybrid.reach(ofDay()); }
+    /// Lets the hybrid time reach the time of day, for a view.
+    public void reach() {
+        hybrid.reach(ofDay());
+    }
 
-/// A hub has reported its clock.
-public void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) { machines.heard(from, theirs); }
+    /// A hub has reported its clock.
+    public void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) {
+        machines.heard(from, theirs);
+    }
 
-// --- the answers of the two clocks
+    // --- the answers of the two clocks
 
-@Override
-public HybridTime last() { return hybrid.last(); }
+    @Override
+    public HybridTime last() {
+        return hybrid.last();
+    }
 
-@Override
-public HybridTime latest() { return hybrid.latest(); }
+    @Override
+    public HybridTime latest() {
+        return hybrid.latest();
+    }
 
-@Override
-public HybridTime horizon() { return hybrid.horizon(); }
+    @Override
+    public HybridTime horizon() {
+        return hybrid.horizon();
+    }
 
-@Override
-public long notFollowed() { return hybrid.notFollowed(); }
+    @Override
+    public long notFollowed() {
+        return hybrid.notFollowed();
+    }
 
-@Override
-public boolean isAgreed() { return machines.isAgreed(); }
+    @Override
+    public boolean isAgreed() {
+        return machines.isAgreed();
+    }
 
-@Override
-public boolean isInDoubt() { return machines.isInDoubt(); }
+    @Override
+    public boolean isInDoubt() {
+        return machines.isInDoubt();
+    }
 
-@Override
-public Duration correction() { return machines.correction(); }
+    @Override
+    public Duration correction() {
+        return machines.correction();
+    }
 
-@Override
-public Optional<Instant> floor() { return machines.floor(); }
+    @Override
+    public Optional<Instant> floor() {
+        return machines.floor();
+    }
 
-@Override
-public Instant at(ReplicaId peer) { return machines.at(peer); }
+    @Override
+    public Instant at(ReplicaId peer) {
+        return machines.at(peer);
+    }
 
-@Override
-public PeerMessage.TimeOfDay message() { return machines.message(); }
+    @Override
+    public PeerMessage.TimeOfDay message() {
+        return machines.message();
+    }
 
-@Override
-public ClockComparison compare(ReplicaId self) { return machines.compare(self); }
+    @Override
+    public ClockComparison compare(ReplicaId self) {
+        return machines.compare(self);
+    }
 }

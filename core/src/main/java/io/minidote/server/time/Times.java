@@ -4,7 +4,6 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.ClockComparison;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,9 +28,9 @@ public interface Times {
     /// The cluster's time of day.
     Instant ofDay();
 
-    /// The time that decides which keys have expired. It is the hybrid time as long as that is close
-    /// to the time of day: keys that had expired at the time of a known event have then expired
-    /// here, too.
+    /// The time that decides which keys have expired. It is the hybrid time as long as that is
+    /// close to the time of day: keys that had expired at the time of a known event have then
+    /// expired here, too.
     HybridTime expiry();
 
     // --- intervals
@@ -39,7 +38,8 @@ public interface Times {
     /// The time in which a request is repeated `count` times.
     Duration retries(int count);
 
-    /// The time in which each peer is greeted `count` times: a second each, except in the simulator.
+    /// The time in which each peer is greeted `count` times: a second each, except in the
+    /// simulator.
     Duration greetings(int count);
 
     /// The time in which the clock is reported `count` times.

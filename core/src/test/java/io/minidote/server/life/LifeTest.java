@@ -34,10 +34,12 @@ class LifeTest implements LifeContext {
     private boolean isNameInUse;
 
     @Override
-public String progress() { return life.step(); }
+    public String progress() {
+        return life.step();
+    }
 
-@Override
-public Membership membership() {
+    @Override
+    public Membership membership() {
         return members;
     }
 

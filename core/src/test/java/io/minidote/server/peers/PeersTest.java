@@ -9,14 +9,13 @@ import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 /// The table at the hub `a`. A greeting takes a second.
 class PeersTest {

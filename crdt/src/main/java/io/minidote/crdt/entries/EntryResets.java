@@ -159,8 +159,8 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         return changedKeys(known);
     }
 
-    /// The keys of all entries that are not [inert][EntryForm#isInert], and perhaps some more, if the
-    /// [Survivors] of the last reset tell.
+    /// The keys of all entries that are not [inert][EntryForm#isInert], and perhaps some more, if
+    /// the [Survivors] of the last reset tell.
     public @Nullable List<K> besideInert() {
         var known = map.survivors;
         return known != null && known.areInert() ? changedKeys(known) : null;
@@ -189,8 +189,11 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
                     var before = found[0];
                     if (before != null) {
                         var value = map.decode(at).getValue();
- var dots = map.form.resettable(value);
-                        found[0] = dots == null ? before.withChange(at.order(), map.tree().size()) : before.with(dots, map.form.isInert(value));
+                        var dots = map.form.resettable(value);
+                        found[0] =
+                                dots == null
+                                        ? before.withChange(at.order(), map.tree().size())
+                                        : before.with(dots, map.form.isInert(value));
                     }
                 };
         if (isInPlace && known != null) {
@@ -248,7 +251,8 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
             for (var at = map.tree().seek(place, Bytes.EMPTY);
                     at.hasEntry() && at.order() == place;
                     at.next()) {
- action.accept(at); }
+                action.accept(at);
+            }
         }
     }
 }

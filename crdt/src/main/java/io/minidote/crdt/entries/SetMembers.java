@@ -147,7 +147,8 @@ public final class SetMembers implements Weighed {
         return of(rest);
     }
 
-    public SetMembers merge(VectorClock mine, SetMembers other, VectorClock theirs, LongConsumer room) {
+    public SetMembers merge(
+            VectorClock mine, SetMembers other, VectorClock theirs, LongConsumer room) {
         if (equals(other)) {
             return this;
         }

@@ -6,8 +6,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A summary of the entries that the last reset of an [EntryMap] has left. With it, the next reset
-/// from the same side of a partition reads only the entries that have changed since. So does the next
-/// reset by this replica, if the last one has left only the remains of removals.
+/// from the same side of a partition reads only the entries that have changed since. So does the
+/// next reset by this replica, if the last one has left only the remains of removals.
 ///
 /// It is derived from the entries, and does not count as weight.
 ///
@@ -35,7 +35,7 @@ record Survivors(DotSet firsts, boolean areInert, int count, @Nullable Link last
     }
 
     Survivors with(DotSet dots, boolean isInert) {
- return new Survivors(firsts.with(dots).firsts(), areInert && isInert, count, last);
+        return new Survivors(firsts.with(dots).firsts(), areInert && isInert, count, last);
     }
 
     Survivors withoutChanges() {
@@ -44,8 +44,8 @@ record Survivors(DotSet firsts, boolean areInert, int count, @Nullable Link last
 
     /// Whether a reset has seen nothing of the unchanged entries.
     boolean areSparedBy(Stamp reset) {
-        return !firsts.anyMatch(dot ->
-                reset.seen().contains(dot) || dot.replica().equals(reset.dot().replica()));
+        return !firsts.anyMatch(
+                dot -> reset.seen().contains(dot) || dot.replica().equals(reset.dot().replica()));
     }
 
     long[] changedPlaces() {

@@ -86,10 +86,10 @@ record Assigned(
     }
 
     boolean isPatch() {
- return strength == Strength.PATCH;
- }
+        return strength == Strength.PATCH;
+    }
 
- boolean isObject() {
+    boolean isObject() {
         return text.at(0) == '{';
     }
 

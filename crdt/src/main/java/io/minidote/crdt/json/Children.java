@@ -367,7 +367,8 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
 
     /// Replaces the leaves that pass a test. A branch that fails it is not entered.
     ///
-    /// @param rule adds the rest of a leaf to a packer, and tells whether that differs from the leaf
+    /// @param rule adds the rest of a leaf to a packer, and tells whether that differs from the
+    ///   leaf
     Children rewrite(Predicate<Siblings> passes, Dot owner, BiPredicate<Siblings, Packer> rule) {
         if (pieces == null) {
             return this;
@@ -415,10 +416,12 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
         var packer = begin(from);
         rest.pieces().forEach(packer::add);
         var names = index == null ? null : named(index, old, owner, false);
-        return end(packer, from, to, names == null ? null : named(names, rest.pieces(), owner, true));
+        return end(
+                packer, from, to, names == null ? null : named(names, rest.pieces(), owner, true));
     }
 
-    private static NameIndex named(NameIndex index, List<Siblings> leaves, Dot owner, boolean areMembers) {
+    private static NameIndex named(
+            NameIndex index, List<Siblings> leaves, Dot owner, boolean areMembers) {
         var names = index;
         for (var leaf : leaves) {
             for (var member : nodes(leaf, owner)) {

@@ -95,8 +95,8 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
     /// Threads that race store results that are all correct.
     private @Nullable Result latest;
 
- /// Null until it is needed.
- private @Nullable Limit limit;
+    /// Null until it is needed.
+    private @Nullable Limit limit;
 
     private EditTree(Tally tally) {
         this.tally = tally;
@@ -124,7 +124,8 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
     /// Each new value would repeat all calculations, so small ones are told by their size.
     boolean overflows(Number value) {
         var isSmall =
-                tally.reach < 0 && (Math.abs(value.doubleValue()) + limit().sum) * limit().factor < 0x1p62;
+                tally.reach < 0
+                        && (Math.abs(value.doubleValue()) + limit().sum) * limit().factor < 0x1p62;
         return !isSmall && result(value).overflows;
     }
 

@@ -12,7 +12,7 @@ record HiddenRun(TextRun run, DotSet awaited) implements Siblings {
 
     static HiddenRun of(TextRun run) {
         return new HiddenRun(run, run.summary().firsts());
-}
+    }
 
     List<JsonNode> nodes() {
         return run.slice().nodes(Content.TOP).stream().map(node -> node.under(null)).toList();
@@ -23,12 +23,12 @@ record HiddenRun(TextRun run, DotSet awaited) implements Siblings {
     }
 
     @Override
-public Summary summary() {
-return new Summary(awaited, 0);
-}
+    public Summary summary() {
+        return new Summary(awaited, 0);
+    }
 
-@Override
-public int count() {
+    @Override
+    public int count() {
         return run.count();
     }
 

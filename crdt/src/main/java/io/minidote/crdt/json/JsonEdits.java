@@ -44,10 +44,10 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
     }
 
     boolean areMany() {
- return tree != null && tree.height() > 0;
- }
+        return tree != null && tree.height() > 0;
+    }
 
- Tally tally() {
+    Tally tally() {
         return tree == null ? Tally.NONE : tree.tally;
     }
 

@@ -25,7 +25,7 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
     private static final int REMOVE_RANGE = 4;
     private static final int INSERT = 5;
     private static final int EDITED = 6;
- private static final int ASSIGN_PATCH = 7;
+    private static final int ASSIGN_PATCH = 7;
 
     public JsonEffect(List<Change> changes) {
         this(changes, null);
@@ -38,7 +38,8 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
     /// Drops the seen entries at and below the path, but not the existence of an element.
     ///
     /// @param position of a member in its object; else 0
-    public record Assign(List<PathStep> path, JsonText value, Kind kind, long position) implements Change {
+    public record Assign(List<PathStep> path, JsonText value, Kind kind, long position)
+            implements Change {
 
         /// The way in which it competes with concurrent values.
         public enum Kind {

@@ -73,12 +73,13 @@ final class JsonNode implements Siblings {
         this.edits = mayFold || edits.known() == 0 ? edits : new JsonEdits(edits.tree(), 0);
         this.children = children;
         this.hidden = hidden;
- this.parked = parked;
+        this.parked = parked;
         awaited = Stabilization.awaited(this);
     }
 
     static JsonNode empty(PathStep step) {
-        return new JsonNode(step, false, List.of(), null, JsonEdits.NONE, Children.NONE, null, Children.NONE);
+        return new JsonNode(
+                step, false, List.of(), null, JsonEdits.NONE, Children.NONE, null, Children.NONE);
     }
 
     /// The node that shows a text.
@@ -95,16 +96,17 @@ final class JsonNode implements Siblings {
         var own = first == '{' ? Assigned.OBJECT : first == '[' ? Assigned.ARRAY : text.text();
         var shown = value.withText(own, value.folded());
         var exists = step instanceof PathStep.Element;
-        return new JsonNode(step, exists, List.of(shown), shown, JsonEdits.NONE, children, null, Children.NONE);
+        return new JsonNode(
+                step, exists, List.of(shown), shown, JsonEdits.NONE, children, null, Children.NONE);
     }
 
     boolean isEmpty() {
         return !exists && values.isEmpty() && edits.isEmpty() && !hasHidden();
- }
+    }
 
- boolean hasHidden() {
- return hidden != null || !parked.isEmpty();
- }
+    boolean hasHidden() {
+        return hidden != null || !parked.isEmpty();
+    }
 
     /// The value of a node that is known to show one.
     Assigned value() {
@@ -209,7 +211,8 @@ final class JsonNode implements Siblings {
                         ? winner == shown
                         : winner.dot().equals(shown.dot()) && winner.parts() == null;
         return keepsChildren
-                ? new JsonNode(step, exists, values, winner, edits, children, hidden, parked) : Regrouping.apply(this, exists, values, winner, edits);
+                ? new JsonNode(step, exists, values, winner, edits, children, hidden, parked)
+                : Regrouping.apply(this, exists, values, winner, edits);
     }
 
     static boolean hasOnlyParts(Children children) {
@@ -367,13 +370,15 @@ final class JsonNode implements Siblings {
                 shown,
                 edits,
                 Children.of(packer.pieces()),
-                HiddenChildren.of(all.hidden()), parked);
+                HiddenChildren.of(all.hidden()),
+                parked);
     }
 
     JsonNode withValue(int index, Assigned hiddenValue) {
         var changed = new ArrayList<>(values);
         changed.set(index, hiddenValue);
-        return new JsonNode(step, exists, List.copyOf(changed), shown, edits, children, hidden, parked);
+        return new JsonNode(
+                step, exists, List.copyOf(changed), shown, edits, children, hidden, parked);
     }
 
     // --- as text
@@ -486,14 +491,18 @@ final class JsonNode implements Siblings {
         return shown != null
                 && values.size() == 1
                 && (shown.time() == Assigned.NO_TIME || step instanceof PathStep.Root)
-                && !shown.isPatch() && edits.isEmpty() && !hasHidden() && (children.pieces() == null || children.pieces().isPackable());
+                && !shown.isPatch()
+                && edits.isEmpty()
+                && !hasHidden()
+                && (children.pieces() == null || children.pieces().isPackable());
     }
 
     @Override
     public boolean isContested() {
         return values.size() > 1
                 || !edits.isEmpty()
-                || hasHidden() || children.pieces() != null && children.pieces().isContested();
+                || hasHidden()
+                || children.pieces() != null && children.pieces().isContested();
     }
 
     @Override
@@ -502,7 +511,8 @@ final class JsonNode implements Siblings {
                 + step.weight()
                 + Weighed.list(values)
                 + edits.weight()
-                + children.weight() + parked.weight()
+                + children.weight()
+                + parked.weight()
                 + (hidden == null ? 0 : hidden.weight());
     }
 }

@@ -56,7 +56,8 @@ public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weigh
         var at = map(change.path());
         var isHere = at.equals(path);
         return switch (change) {
-            case JsonEffect.Assign(_, var value, var kind, var position) -> new JsonEffect.Assign(at, value, kind, position);
+            case JsonEffect.Assign(_, var value, var kind, var position) ->
+                    new JsonEffect.Assign(at, value, kind, position);
             case JsonEffect.Remove _ -> new JsonEffect.Remove(at);
             case JsonEffect.Clear _ -> new JsonEffect.Clear(at);
             case JsonEffect.RemoveRange(_, var first, var last, var array) ->

@@ -143,8 +143,8 @@ interface LeafTree<R extends LeafTree<R>> {
         }
     }
 
-    /// The indexes of the leaves that pass a test, in ascending order. A branch that fails it is not
-    /// entered.
+    /// The indexes of the leaves that pass a test, in ascending order. A branch that fails it is
+    /// not entered.
     static <R extends LeafTree<R>> List<Integer> indexes(R tree, Predicate<R> passes) {
         var indexes = new ArrayList<Integer>();
         addIndexes(tree, 0, passes, indexes);
@@ -182,7 +182,8 @@ interface LeafTree<R extends LeafTree<R>> {
     }
 
     private static <R> Set<R> identities(List<R> trees) {
-        Set<R> set = Collections.newSetFromMap(new IdentityHashMap<>(trees.size())); // never iterated
+        Set<R> set =
+                Collections.newSetFromMap(new IdentityHashMap<>(trees.size())); // never iterated
         set.addAll(trees);
         return set;
     }

@@ -98,8 +98,8 @@ public final class Losses {
         }
         var losses = new Losses(() -> content, content, _ -> true);
         losses.isNew = _ -> true;
- losses.hasNew = true;
- losses.isComplete = true;
+        losses.hasNew = true;
+        losses.isComplete = true;
         losses.longestText = Integer.MAX_VALUE;
         return losses.everywhere().stream()
                 .filter(each ->
@@ -131,7 +131,7 @@ public final class Losses {
     public List<Beaten> at(JsonEffect effect, Stamp stamp) {
         var isOwn = isMeant.test(stamp.dot());
         isNew = stamp.dot()::equals;
- hasNew = isOwn;
+        hasNew = isOwn;
         cause = stamp;
         found.clear();
         List<PathStep> listed = null;

@@ -28,7 +28,7 @@ final class NodeCodec {
     private static final int WEAK = 1;
     private static final int STABLE = 2;
     private static final int PART = 3;
- private static final int PATCH = 4;
+    private static final int PATCH = 4;
 
     /// The most bytes that are copied at a time.
     private static final int PIECE = 64 << 10;
@@ -122,7 +122,8 @@ final class NodeCodec {
         if (value.time() == Assigned.NO_TIME) {
             out.writeByte(value.isPart() ? PART : STABLE);
         } else {
-            out.writeByte(value.isPatch() ? PATCH : value.strength() == Strength.WEAK ? WEAK : DIRECT);
+            out.writeByte(
+                    value.isPatch() ? PATCH : value.strength() == Strength.WEAK ? WEAK : DIRECT);
             out.writeVarint(value.time());
         }
         if (step instanceof PathStep.Member) {

@@ -77,7 +77,8 @@ final class NodeImage {
                 shown == 0 ? null : values.get(shown - 1),
                 edits,
                 children,
-                LeafTree.<Siblings>of(hidden), Children.NONE);
+                LeafTree.<Siblings>of(hidden),
+                Children.NONE);
     }
 
     private static JsonEdits readEdits(ImageReader image) {

@@ -51,7 +51,7 @@ public final class Preparation {
     private final ReplicaId self;
     private final List<Change> changes = new ArrayList<>(1);
     private final boolean isExtended;
- private final boolean hasPatches;
+    private final boolean hasPatches;
     private @Nullable JsonNode root;
 
     /// For the longest key that it has made, if that is long.
@@ -60,7 +60,7 @@ public final class Preparation {
     Preparation(Content content, ReplicaId self, int level) {
         isExtended = !Capability.isPlain(level);
         hasPatches = Capability.TIMED_DOCUMENTS.isIn(level);
- this.content = content;
+        this.content = content;
         this.self = self;
     }
 

@@ -32,7 +32,10 @@ final class Regrouping {
             List<Assigned> values,
             @Nullable Assigned winner,
             JsonEdits edits) {
-        var rest = node.parked.suit(winner) && isFew(node.parked.count(), winner) ? node.unparked() : node;
+        var rest =
+                node.parked.suit(winner) && isFew(node.parked.count(), winner)
+                        ? node.unparked()
+                        : node;
         var parked = rest.parked;
         var stays = rest.children.suit(winner);
         var count = rest.children.countFree();
@@ -62,7 +65,8 @@ final class Regrouping {
                 : join(sorted, Children.NONE, parked.isEmpty() ? free : parked);
     }
 
-    /// Whether so many free children are better added to the parts of a container than these to them.
+    /// Whether so many free children are better added to the parts of a container than these to
+    /// them.
     private static boolean isFew(int free, @Nullable Assigned container) {
         var parts = container == null ? null : container.parts();
         return container != null
@@ -104,7 +108,8 @@ final class Regrouping {
             var child = each.next();
             result =
                     result.updateChild(
-                            child.step, (old, owner) -> old.isEmpty() ? child : old.plus(child, owner));
+                            child.step,
+                            (old, owner) -> old.isEmpty() ? child : old.plus(child, owner));
         }
         return result;
     }
@@ -130,7 +135,8 @@ final class Regrouping {
                         bare,
                         edits,
                         isArray ? interleave(parts, groups.inserted.pieces()) : parts,
-                        isArray ? null : HiddenChildren.of(groups.inserted), Children.NONE);
+                        isArray ? null : HiddenChildren.of(groups.inserted),
+                        Children.NONE);
         for (var child : groups.others) {
             result =
                     result.updateChild(

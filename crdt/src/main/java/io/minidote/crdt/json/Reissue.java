@@ -50,7 +50,8 @@ final class Reissue {
     private void judge(Change change) {
         var path = change.path().stream().map(this::current).toList();
         var node = shownAt(root, path);
-        if (change instanceof JsonEffect.Assign(_, var value, var kind, var position)) { assign(new JsonEffect.Assign(path, value, kind, position), node);
+        if (change instanceof JsonEffect.Assign(_, var value, var kind, var position)) {
+            assign(new JsonEffect.Assign(path, value, kind, position), node);
         } else if (node == null) {
             if (!path.isEmpty()
                     || change instanceof JsonEffect.Edited
@@ -202,7 +203,8 @@ final class Reissue {
             } else {
                 original.note(GONE);
             }
-        } else if ((assign.isWeak() || assign.isPatch() && node.value().isObject()) && !sawAll(node)) {
+        } else if ((assign.isWeak() || assign.isPatch() && node.value().isObject())
+                && !sawAll(node)) {
             original.note("the value was also created concurrently, and that one stays");
         } else if (node.values.stream().anyMatch(this::isUndatedRival)) {
             original.note("a concurrent assignment stays, because its time is no longer known");

@@ -112,7 +112,10 @@ record Removal(Seen seen, LongConsumer room) {
         }
         var moved = new ArrayList<JsonNode>();
         var left = range == null ? sift(parent, moved) : sift(parent, range, moved);
-        var rest = left.pieces() == parent.children.pieces() ? parent : parent.with(left, parent.hidden);
+        var rest =
+                left.pieces() == parent.children.pieces()
+                        ? parent
+                        : parent.with(left, parent.hidden);
         for (var child : moved) {
             rest = rest.updateChild(child.step, (_, _) -> child);
         }

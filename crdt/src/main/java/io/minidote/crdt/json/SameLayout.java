@@ -18,7 +18,8 @@ final class SameLayout {
                 && one.edits.list().equals(other.edits.list())
                 && of(one.children, other.children)
                 && inPairs(
-                        LeafTree.list(one.unparked().hidden), LeafTree.list(other.unparked().hidden),
+                        LeafTree.list(one.unparked().hidden),
+                        LeafTree.list(other.unparked().hidden),
                         SameLayout::ofLeaves);
     }
 

@@ -104,67 +104,67 @@ sealed interface Siblings extends LeafTree<Siblings>, Weighed
             isContested = left.isContested() || right.isContested();
         }
 
-@Override
-public Siblings left() {
-return left;
-}
+        @Override
+        public Siblings left() {
+            return left;
+        }
 
-@Override
-public Siblings right() {
-return right;
-}
+        @Override
+        public Siblings right() {
+            return right;
+        }
 
-@Override
-public Siblings firstLeaf() {
-return firstLeaf;
-}
+        @Override
+        public Siblings firstLeaf() {
+            return firstLeaf;
+        }
 
-@Override
-public int height() {
-return height;
-}
+        @Override
+        public int height() {
+            return height;
+        }
 
-@Override
-public int leaves() {
-return leaves;
-}
+        @Override
+        public int leaves() {
+            return leaves;
+        }
 
-@Override
-public int count() {
-return count;
-}
+        @Override
+        public int count() {
+            return count;
+        }
 
-@Override
-public long length() {
-return length;
-}
+        @Override
+        public long length() {
+            return length;
+        }
 
-@Override
-public long noteBytes() {
-return noteBytes;
-}
+        @Override
+        public long noteBytes() {
+            return noteBytes;
+        }
 
-@Override
-public long weight() {
-return weight;
-}
+        @Override
+        public long weight() {
+            return weight;
+        }
 
-@Override
-public DotSet awaited() {
-return awaited;
-}
+        @Override
+        public DotSet awaited() {
+            return awaited;
+        }
 
-@Override
-public boolean isPackable() {
-return isPackable;
-}
+        @Override
+        public boolean isPackable() {
+            return isPackable;
+        }
 
-@Override
-public boolean isContested() {
-return isContested;
-}
+        @Override
+        public boolean isContested() {
+            return isContested;
+        }
 
-@Override
+        @Override
         public Summary summary() {
             var known = summary;
             if (known == null) {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Stable leading edits are folded into a stable value. A stable value without a rival loses its
 /// time. The root keeps its time, so the assignment of a whole document leaves nothing to do.
 ///
-/// Beside an object of a patch, the winner may depend on hidden values. These are _pinned_, without their parts, until the
-/// winner is stable. Then no rival can arrive any more, and it becomes a direct value.
+/// Beside an object of a patch, the winner may depend on hidden values. These are _pinned_, without
+/// their parts, until the winner is stable. Then no rival can arrive any more, and it becomes a
+/// direct value.
 final class Stabilization {
 
     private Stabilization() {}
@@ -34,7 +35,9 @@ final class Stabilization {
         var isPinned = isPinned(shown, node.values);
         for (var i = 0; i < node.values.size(); i++) {
             var value = node.values.get(i);
-            if (isPinned ? value == shown || value.isPart() || value.parts() != null : value != shown || mayLoseTime(node.step, value, node.values)) {
+            if (isPinned
+                    ? value == shown || value.isPart() || value.parts() != null
+                    : value != shown || mayLoseTime(node.step, value, node.values)) {
                 awaited = Seen.firsts(awaited, value.dot());
             }
         }
@@ -118,11 +121,12 @@ final class Stabilization {
         var isPinned = isPinned(shown, values);
         if (isPinned && stable.contains(node.value().dot())) {
             values.replaceAll(value -> value == shown ? value.asDirect() : value);
-            return applyAtPath(node.with(node.exists, List.copyOf(values), node.edits, owner), owner, stable);
+            return applyAtPath(
+                    node.with(node.exists, List.copyOf(values), node.edits, owner), owner, stable);
         }
         values.removeIf(value ->
                 value != shown && stable.contains(value.dot()) && (!isPinned || value.isPart()));
- values.replaceAll(value -> stable.contains(value.dot()) ? value.withParts(null) : value);
+        values.replaceAll(value -> stable.contains(value.dot()) ? value.withParts(null) : value);
         JsonEdits edits;
         var kept = shown;
         if (shown == null || shown.isContainer()) {

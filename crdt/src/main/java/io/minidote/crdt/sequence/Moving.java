@@ -28,8 +28,8 @@ import java.util.function.BinaryOperator;
 /// concurrent moves, are kept like those of removed elements, because inserts may hang on them.
 /// Each place records all removes of the element, and the newer moves that have _passed_ it, so the
 /// order of their arrival does not matter. A place can be dropped once one of those is stable: a
-/// replica that has seen it shows the element elsewhere, or not at all. Until its own move is stable,
-/// too, it leaves an [anchor][Run#isAnchor].
+/// replica that has seen it shows the element elsewhere, or not at all. Until its own move is
+/// stable, too, it leaves an [anchor][Run#isAnchor].
 ///
 /// Take the places of an element in the order of time. A move passes the place at which its issuer
 /// saw the element, and those from there to its own. So the moves of one replica pass each place
@@ -239,7 +239,7 @@ public final class Moving {
         moved.addAll(theirs.moving());
         var left = merged;
         for (var names : Names.distinct(moved.stream().map(Run::names).toList())) {
- for (var group : groups(names, List.of(left, mine, theirs))) {
+            for (var group : groups(names, List.of(left, mine, theirs))) {
                 var places = group.places().getFirst();
                 if (places.size() > 1) {
                     left =

@@ -81,7 +81,8 @@ public final class RangeRemoval {
         if (rank > to
                 || rank + node.size <= from
                 || !atMostSeen.mayHaveNames(kind == Kind.RESET ? node.bounds : node.placeBounds())
-                || node.shown == 0 && spares(node) || wasEmpty(node)) {
+                || node.shown == 0 && spares(node)
+                || wasEmpty(node)) {
             keep(node.shown);
             return node;
         }

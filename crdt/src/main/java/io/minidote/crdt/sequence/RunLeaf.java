@@ -174,7 +174,9 @@ public final class RunLeaf extends RunNode {
         var elements = before;
         for (var i = 0; i < size; i++) {
             var next = heads.read(i);
-            if (!search.skips(next) && (search.followsMoves() && RunCodec.isMoved(heads.kind) || search.meets(heads.replica, heads.firstKey(), heads.lastKey()))
+            if (!search.skips(next)
+                    && (search.followsMoves() && RunCodec.isMoved(heads.kind)
+                            || search.meets(heads.replica, heads.firstKey(), heads.lastKey()))
                     && search.offer(new Place(rank + i, elements, heads.run(i), 0))) {
                 return true;
             }

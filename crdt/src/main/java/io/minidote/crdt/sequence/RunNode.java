@@ -22,8 +22,8 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
     /// See [RunBounds].
     public final long[] bounds;
 
-    /// The events of a removal, with itself, after which its issuer saw no element here. Null unless
-    /// one has read this node. Threads replace it without ordering.
+    /// The events of a removal, with itself, after which its issuer saw no element here. Null
+    /// unless one has read this node. Threads replace it without ordering.
     RunBounds.@Nullable Known emptyAfter;
 
     /// Null until it is needed.

@@ -208,7 +208,12 @@ public final class Runs implements Weighed {
         if (replica > 0) {
             var place = recent;
             var _ =
-                    new NameSearch(names, scope, replica, place == null ? changed : place.rank, ends)
+                    new NameSearch(
+                                    names,
+                                    scope,
+                                    replica,
+                                    place == null ? changed : place.rank,
+                                    ends)
                             .visit(tree, 0, 0);
         }
     }
@@ -219,7 +224,9 @@ public final class Runs implements Weighed {
         if (place == null || place.run.indexOf(position) < 0) {
             var found = new ArrayList<Place>(1);
             search(
-                    new Names(position, false, 1), Scope.PLACES, each -> each.run.indexOf(position) >= 0 && found.add(each));
+                    new Names(position, false, 1),
+                    Scope.PLACES,
+                    each -> each.run.indexOf(position) >= 0 && found.add(each));
             if (found.isEmpty()) {
                 return null;
             }
@@ -279,7 +286,8 @@ public final class Runs implements Weighed {
                 names,
                 scope,
                 each -> {
-                    if ((scope == Scope.PLACES ? each.run.places() : each.run.names()).meets(names)) {
+                    if ((scope == Scope.PLACES ? each.run.places() : each.run.names())
+                            .meets(names)) {
                         found.add(each);
                         missing[0] -= accounted(each.run, names, scope);
                     }
@@ -298,7 +306,9 @@ public final class Runs implements Weighed {
         return switch (scope) {
             case PLACES -> run.places().countCommon(names);
             case HOLDING ->
-                    run.moved().isPresent() || run.shown() == 0 ? 0 : run.places().countCommon(names);
+                    run.moved().isPresent() || run.shown() == 0
+                            ? 0
+                            : run.places().countCommon(names);
             case SHOWING -> run.shown() == 0 ? 0 : run.names().countCommon(names);
         };
     }

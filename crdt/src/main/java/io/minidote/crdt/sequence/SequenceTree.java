@@ -173,7 +173,7 @@ public final class SequenceTree {
             return runs.insert(rank, before, brought);
         }
         var tree = new SequenceTree(runs, stamp::saw);
- tree.recall();
+        tree.recall();
         var guess = Math.clamp(step * (runs.changed() - nearest), 0, most - 1);
         var gap =
                 rank
@@ -183,7 +183,8 @@ public final class SequenceTree {
                                         guess,
                                         n -> tree.isCloser(nearest + step * n, branch));
         tree.remember();
- return runs.insert(gap, gap == runs.size() ? runs.elements().size : runs.at(gap).before(), brought);
+        return runs.insert(
+                gap, gap == runs.size() ? runs.elements().size : runs.at(gap).before(), brought);
     }
 
     /// Begins with the branch that the last insert has found. Many inserts may lie beside one whose

@@ -59,7 +59,10 @@ class DocumentConflictsTest extends OneDoor {
                 var there = open(replicas.node("b"));
                 var a = client(here);
                 var b = client(there)) {
-            for (var push : new String[] {"LPUSH k", "RPUSH k", "LINSERT k AFTER -", "LINSERT k BEFORE -"}) {
+            for (var push :
+                    new String[] {
+                        "LPUSH k", "RPUSH k", "LINSERT k AFTER -", "LINSERT k BEFORE -"
+                    }) {
                 for (var frame : new String[] {"MULTI; #; EXEC", "#"}) {
                     run(a, "DEL k; RPUSH k - -");
                     concurrently(
@@ -75,7 +78,8 @@ class DocumentConflictsTest extends OneDoor {
         }
     }
 
-    private void concurrently(RespClient a, String atA, RespClient b, String atB) throws IOException {
+    private void concurrently(RespClient a, String atA, RespClient b, String atB)
+            throws IOException {
         replicas.pass(Duration.ofMinutes(1));
         replicas.cut();
         run(a, atA);

@@ -1,6 +1,5 @@
 package io.minidote.link.tcp;
 
-import io.minidote.link.Priority;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -9,6 +8,7 @@ import io.minidote.broadcast.Role;
 import io.minidote.codec.Seal;
 import io.minidote.fuzz.FuzzTarget;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Priority;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

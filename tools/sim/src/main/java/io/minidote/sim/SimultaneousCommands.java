@@ -1,10 +1,10 @@
 package io.minidote.sim;
 
-import java.util.stream.Collectors;
 import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Gives administrative commands to several members within a round trip, up to all of them.
 ///

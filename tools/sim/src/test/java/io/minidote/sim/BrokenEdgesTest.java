@@ -70,21 +70,25 @@ class BrokenEdgesTest {
                                 new Broken(real) {
                                     private Duration behind = Duration.ZERO;
 
- @Override
- public List<Action> step(List<Input> inputs) {
-   if (inputs.stream().anyMatch(Input.TimeFloorFound.class::isInstance)) { behind = Duration.ofHours(5); }
-   return super.step(inputs);
- }
+                                    @Override
+                                    public List<Action> step(List<Input> inputs) {
+                                        if (inputs.stream()
+                                                .anyMatch(Input.TimeFloorFound.class::isInstance)) {
+                                            behind = Duration.ofHours(5);
+                                        }
+                                        return super.step(inputs);
+                                    }
 
- @Override
- Input input(Input input) {
-   return switch (input) {
-     case Input.TimeFloorFound _ -> new Input.Capture();
-     case Input.Tick(var now, var clock) -> new Input.Tick(now, clock.minus(behind));
-     default -> input;
-   };
- }
- }));
+                                    @Override
+                                    Input input(Input input) {
+                                        return switch (input) {
+                                            case Input.TimeFloorFound _ -> new Input.Capture();
+                                            case Input.Tick(var now, var clock) ->
+                                                    new Input.Tick(now, clock.minus(behind));
+                                            default -> input;
+                                        };
+                                    }
+                                }));
     }
 
     /// That is the rule of a hub after a power loss with `log.sync = everysec`.

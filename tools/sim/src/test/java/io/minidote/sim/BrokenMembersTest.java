@@ -3,6 +3,7 @@ package io.minidote.sim;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.publishing;
+
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;

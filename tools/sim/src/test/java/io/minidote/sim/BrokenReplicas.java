@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.membership.Release;
-import io.minidote.server.life.Permits;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
+import io.minidote.server.life.Permits;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;

@@ -67,59 +67,63 @@ class BrokenReplicationTest {
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
                 .withOnly(Feature.CUTS, Feature.MANY_SESSIONS)
-                .notices(BrokenReplicas.refusingNothing(
-                        breaking(real ->
-                                new Broken(real) {
-                                    private View own = View.EMPTY;
+                .notices(
+                        BrokenReplicas.refusingNothing(
+                                breaking(real ->
+                                        new Broken(real) {
+                                            private View own = View.EMPTY;
 
-                                    @Override
-                                    Input input(Input input) {
-                                        return input
-                                                        instanceof
-                                                        Input.Update(
-                                                                var id,
-                                                                var atLeast,
-                                                                var deadline,
-                                                                var intent)
-                                                ? new Input.Update(
-                                                        id,
-                                                        atLeast,
-                                                        deadline,
-                                                        withConflict(intent, own.clock().total()))
-                                                : input;
-                                    }
+                                            @Override
+                                            Input input(Input input) {
+                                                return input
+                                                                instanceof
+                                                                Input.Update(
+                                                                        var id,
+                                                                        var atLeast,
+                                                                        var deadline,
+                                                                        var intent)
+                                                        ? new Input.Update(
+                                                                id,
+                                                                atLeast,
+                                                                deadline,
+                                                                withConflict(
+                                                                        intent,
+                                                                        own.clock().total()))
+                                                        : input;
+                                            }
 
-                                    @Override
-                                    List<Action> actions(List<Action> actions) {
-                                        return publishing(
-                                                actions,
-                                                view -> {
-                                                    own = view;
-                                                    return view;
-                                                });
-                                    }
+                                            @Override
+                                            List<Action> actions(List<Action> actions) {
+                                                return publishing(
+                                                        actions,
+                                                        view -> {
+                                                            own = view;
+                                                            return view;
+                                                        });
+                                            }
 
-                                    @Override
-                                    public List<Action> step(List<Input> inputs) {
-                                        var all = new ArrayList<>(inputs);
-                                        var report =
-                                                new PeerMessage.Delivered(
-                                                        VectorClock.EMPTY,
-                                                        own.clock(),
-                                                        VectorClock.EMPTY,
-                                                        HybridTime.ZERO,
-                                                        new TreeSet<>());
-                                        for (var member : own.membership().members()) {
-                                            all.add(
-                                                    new Input.Received(
-                                                            new Envelope(
-                                                                    member,
-                                                                    own.membership().cluster(),
-                                                                    report)));
-                                        }
-                                        return super.step(all);
-                                    }
-                                })));
+                                            @Override
+                                            public List<Action> step(List<Input> inputs) {
+                                                var all = new ArrayList<>(inputs);
+                                                var report =
+                                                        new PeerMessage.Delivered(
+                                                                VectorClock.EMPTY,
+                                                                own.clock(),
+                                                                VectorClock.EMPTY,
+                                                                HybridTime.ZERO,
+                                                                new TreeSet<>());
+                                                for (var member : own.membership().members()) {
+                                                    all.add(
+                                                            new Input.Received(
+                                                                    new Envelope(
+                                                                            member,
+                                                                            own.membership()
+                                                                                    .cluster(),
+                                                                            report)));
+                                                }
+                                                return super.step(all);
+                                            }
+                                        })));
     }
 
     /// The replica takes a broken connection for the end of a message that the link continues.

@@ -278,13 +278,16 @@ class BrokenValuesTest {
                 .notices(
                         updating(_ ->
                                 (writing, change) -> {
-                                    if (change.operation() instanceof AddWinsSet.Operation.Remove(var elements)
- && writing.read(change.key()) instanceof AddWinsSet set && elements.containsAll(set.value())) {
- var life = Location.of(change.key()).expiry();
- var _ = writing.update(life, new Expiry.Operation.Reset());
- }
- return change.on(writing);
- }));
+                                    if (change.operation()
+                                                    instanceof
+                                                    AddWinsSet.Operation.Remove(var elements)
+                                            && writing.read(change.key()) instanceof AddWinsSet set
+                                            && elements.containsAll(set.value())) {
+                                        var life = Location.of(change.key()).expiry();
+                                        var _ = writing.update(life, new Expiry.Operation.Reset());
+                                    }
+                                    return change.on(writing);
+                                }));
     }
 
     /// Every third update is acknowledged, but its changes to the random keys are dropped.

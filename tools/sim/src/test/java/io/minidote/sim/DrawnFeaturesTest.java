@@ -129,19 +129,20 @@ class DrawnFeaturesTest {
     void aReplayThatDropsUnstableMetadataIsNoticed() {
         checker("P4 converge")
                 .withOnly(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS, Feature.FEW_OBJECTS)
-                .notices(BrokenReplicas.refusingNothing(
-                        BrokenReplicas.breaking(real ->
-                                new BrokenReplicas.Broken(real) {
-                                    @Override
-                                    public void restore(StablePoint point) {
-                                        super.restore(
-                                                new StablePoint(
-                                                        point.appends(),
-                                                        point.delivered(),
-                                                        point.delivered(),
-                                                        point.group(),
-                                                        point.knownInGroup()));
-                                    }
-                                })));
+                .notices(
+                        BrokenReplicas.refusingNothing(
+                                BrokenReplicas.breaking(real ->
+                                        new BrokenReplicas.Broken(real) {
+                                            @Override
+                                            public void restore(StablePoint point) {
+                                                super.restore(
+                                                        new StablePoint(
+                                                                point.appends(),
+                                                                point.delivered(),
+                                                                point.delivered(),
+                                                                point.group(),
+                                                                point.knownInGroup()));
+                                            }
+                                        })));
     }
 }

@@ -52,7 +52,7 @@ public final class Lists {
     static final String MOVES =
             "an insert and a removal, visible together: nothing is lost, and two replicas that move"
                     + " the same element leave it at both destinations. Within one list it is a move:"
- + " the element is there once, and a concurrent removal wins";
+                    + " the element is there once, and a concurrent removal wins";
 
     private static final String PUSHES =
             "nothing is lost: concurrent pushes at one end each stay together, in "

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.data;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.budget.Price;
 import io.minidote.clock.CausalReader;

@@ -137,7 +137,8 @@ public final class Pops {
             return done;
         }
         if (same && Capability.PLACED_MOVES.isIn(writing.level())) {
-            var move = from == End.LEFT ? new Operation.Move(0, 1, -1) : new Operation.Move(-1, 1, 0);
+            var move =
+                    from == End.LEFT ? new Operation.Move(0, 1, -1) : new Operation.Move(-1, 1, 0);
             return RedisType.update(writing, Lists.KIND.key(request, 1), move, done);
         }
         return Lists.push(writing, Lists.KIND.key(request, 2), to, moved, done)

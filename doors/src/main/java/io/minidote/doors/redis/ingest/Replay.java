@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.ingest;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;

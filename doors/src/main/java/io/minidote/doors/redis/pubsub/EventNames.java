@@ -22,8 +22,7 @@ final class EventNames {
     /// The names for an effect. Redis reports the move of one element as a push and a pop.
     static List<String> all(Effect<?, ?, ?> effect) {
         return effect.effect() instanceof Sequence.Effect.MoveFrom(var move, _)
-                        && move.names().size() == 1
-                        && move.names().getFirst().count() == 1
+                        && move.isOfOneElement()
                 ? List.of("linsert", "lrem")
                 : List.of(of(effect));
     }

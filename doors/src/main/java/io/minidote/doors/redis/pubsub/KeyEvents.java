@@ -163,18 +163,19 @@ public final class KeyEvents {
                 continue;
             }
             for (var name : EventNames.all(effect)) {
-            if (name.equals(KeyEvent.NONE) && effect.key().type() == Expiry.TYPE) {
-                continue; // it would repeat the event of its command
+                if (name.equals(KeyEvent.NONE) && effect.key().type() == Expiry.TYPE) {
+                    continue; // it would repeat the event of its command
+                }
+                var exact =
+                        by.map(who -> EventNames.of(who.command(), who.request(), name))
+                                .orElse(name);
+                if (!exact.equals(KeyEvent.NONE)) {
+                    var lifetime = name.equals("expire") || name.equals("persist");
+                    add(
+                            lifetime ? lifetimes : events,
+                            new Event(last.copies() ? 'g' : EventNames.kind(effect), exact));
+                }
             }
-            var exact =
-                    by.map(who -> EventNames.of(who.command(), who.request(), name)).orElse(name);
-            if (!exact.equals(KeyEvent.NONE)) {
-                var lifetime = name.equals("expire") || name.equals("persist");
-                add(
-                        lifetime ? lifetimes : events,
-                        new Event(last.copies() ? 'g' : EventNames.kind(effect), exact));
-}
-}
         }
         events.addAll(lifetimes);
         if (!changed.after()) {

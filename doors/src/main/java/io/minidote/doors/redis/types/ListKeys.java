@@ -30,7 +30,8 @@ public final class ListKeys extends RedisType<Sequence, Sequence.Operation, Effe
             case Effect.Insert _ -> "linsert";
             case Effect.Delete _, Effect.DeleteRanges _ -> "lrem";
             case Effect.Set _ -> "lset";
-            case Effect.Move _, Effect.MoveFrom _, Effect.Reset _, Effect.Clear _ -> unnamed(type(), effect);
+            case Effect.Move _, Effect.MoveFrom _, Effect.Reset _, Effect.Clear _ ->
+                    unnamed(type(), effect);
         };
     }
 
@@ -55,8 +56,8 @@ public final class ListKeys extends RedisType<Sequence, Sequence.Operation, Effe
                     changes.add(spot, SPOT_WEIGHT + elements.weight());
             case Effect.Delete(var names) -> changes.add(spot, SPOT_WEIGHT * names.size());
             case Effect.MoveFrom(var move, var places) ->
- changes.add(spot, SPOT_WEIGHT * (move.names().size() + places.size()));
- case Effect.DeleteRanges(var ranges) -> changes.add(spot, SPOT_WEIGHT * ranges.size());
+                    changes.add(spot, SPOT_WEIGHT * (move.names().size() + places.size()));
+            case Effect.DeleteRanges(var ranges) -> changes.add(spot, SPOT_WEIGHT * ranges.size());
             case Effect.Set(_, var element) -> changes.add(spot, SPOT_WEIGHT + element.weight());
             case Effect.Move _, Effect.Reset _, Effect.Clear _ -> changes.addWhole();
         }

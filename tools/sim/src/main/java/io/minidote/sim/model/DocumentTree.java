@@ -34,13 +34,13 @@ final class DocumentTree {
     record Logged(Dot dot, JsonEffect effect) {}
 
     /// In ascending order: a value for an absent place, a part of a container, an assignment. The
- /// object of a merge patch stands outside that order.
+    /// object of a merge patch stands outside that order.
     private enum Strength {
         WEAK,
         PART,
- DIRECT,
- PATCH
- }
+        DIRECT,
+        PATCH
+    }
 
     private sealed interface Entry {
         Update by();
@@ -167,7 +167,7 @@ final class DocumentTree {
     /// @param owner the update whose parts count here; null for none
     private @Nullable Object value(@Nullable Update owner) {
         var shown = shown(owner);
-if (shown == null) {
+        if (shown == null) {
             return null;
         }
         return switch (shown.value.kind()) {
@@ -179,7 +179,11 @@ if (shown == null) {
 
     /// A patch joins a concurrent object, and replaces any other value but a newer assignment.
     private @Nullable Value shown(@Nullable Update owner) {
-        var patch = entries(Value.class).filter(it -> it.strength == Strength.PATCH).max(BY_RANK).orElse(null);
+        var patch =
+                entries(Value.class)
+                        .filter(it -> it.strength == Strength.PATCH)
+                        .max(BY_RANK)
+                        .orElse(null);
         var best =
                 entries(Value.class)
                         .filter(it -> it.strength != Strength.PATCH)
@@ -199,7 +203,8 @@ if (shown == null) {
         return value.value.kind() == JsonValue.Kind.OBJECT;
     }
 
-    /// Whether an edit lies between two appends of another transaction, and all are of format level 8.
+    /// Whether an edit lies between two appends of another transaction, and all are of format level
+    /// 8.
     private static boolean isTorn(List<Edit> edits) {
         var ended = new ArrayList<Update>();
         var isTorn = false;

@@ -89,7 +89,8 @@ final class Lists {
                     new Difference(elements.list(), List.of(), true);
             case Sequence.Effect.Set(_, var element) ->
                     new Difference(List.of(element), null, false);
-            case Sequence.Effect.Move _, Sequence.Effect.MoveFrom _ -> new Difference(List.of(), List.of(), false);
+            case Sequence.Effect.Move _, Sequence.Effect.MoveFrom _ ->
+                    new Difference(List.of(), List.of(), false);
             case Sequence.Effect.Delete _, Sequence.Effect.DeleteRanges _ ->
                     new Difference(List.of(), null, false);
             case Sequence.Effect.Reset _, Sequence.Effect.Clear _ -> new Operation.Reset();

@@ -1,6 +1,5 @@
 package io.minidote.sim.random;
 
-import io.minidote.crdt.entries.BulkList;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -13,6 +12,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.entries.BulkEntries;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
