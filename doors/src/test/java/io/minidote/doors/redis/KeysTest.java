@@ -80,14 +80,14 @@ class KeysTest {
     }
 
     @Test
-    void whatTwoGiveTheSameNameIsThereTogether() throws IOException {
+    void theNewerOfTwoRenamesToOneNameWins() throws IOException {
         answers(a, "SADD s x", ":1");
         answers(a, "SADD t y", ":1");
         replicas.cut();
         answers(a, "RENAME s u", "+OK");
         answers(b, "RENAME t u", "+OK");
         replicas.heal();
-        answers(a, "SMEMBERS u", "[\"x\", \"y\"]");
+        answers(a, "SMEMBERS u", "[\"y\"]");
         answers(b, "EXISTS s t", ":0");
     }
 

@@ -109,7 +109,7 @@ public final class Credentials {
             try {
                 return Pem.all(SavedText.decode(bytes));
             } catch (IllegalArgumentException wrong) {
-                throw unusable("it is not PEM: %s", wrong.getMessage());
+                throw unusable("it is not PEM: %s", String.valueOf(wrong.getMessage()));
             }
         }
 
