@@ -264,12 +264,15 @@ class RemovalDecisionTest extends RemovalScenario {
         cluster.settle();
         cluster.cut.clear();
         cluster.settle();
-        cluster.settle();
-        assertThat(cluster.machine("c").startOver).isTrue();
+
         assertThat(cluster.machine("d").startOver).isTrue();
         assertThat(cluster.machine("d").update(increment(1))).isInstanceOf(Response.Loading.class);
+        // A node stops its ended replica. Until then the greetings of d vouch for c.
+        cluster.cutOff("d");
+        assertThat(cluster.machine("c").startOver).isTrue();
         cluster.wipe("c", 30);
         cluster.wipe("d", 40);
+        cluster.heal("d");
         cluster.settle();
         var unheardOf = new ReplicaId("d", 4);
         assertThat(refusal(cluster.machine("a").forget("d#4"))).contains("is no member");
