@@ -84,6 +84,11 @@ public final class ExpiryIndex {
         return keys.isEmpty() && maps.isEmpty();
     }
 
+    /// Whether the life of a key or a field has ended by a time, and its content is still here.
+    boolean hasEnded(HybridTime time) {
+        return keys.hasEnded(time.millis()) || maps.hasEnded(time.millis());
+    }
+
     /// Checks that it has exactly those of all keys that expire, or have fields that do.
     void audit(Map<Location, Slot> all) {
         keys.audit(all);

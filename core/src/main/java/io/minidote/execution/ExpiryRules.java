@@ -52,8 +52,8 @@ final class ExpiryRules {
     /// The keys whose removal leaves no life behind.
     Predicate<OpenKey> dropsLife = _ -> false;
 
-    /// The keys at which new values need a mark: see [NewValues].
-    Predicate<OpenKey> marks = _ -> false;
+    /// The keys at which new values need a mark: see [NewValues]. Null if there are none.
+    @Nullable Predicate<OpenKey> marks;
 
     /// The key whose string the latest operation has assigned, if its time to live is yet to be
     /// kept. Most assignments are followed by a new one.
@@ -107,7 +107,8 @@ final class ExpiryRules {
         if (key.isSpared && !Slot.expires(type)) {
             return keys.change(key, type, operation);
         }
-        var keeps = operation instanceof StringValue.Operation.Assign && keeps(key);
+        var assigns = operation instanceof StringValue.Operation.Assign;
+        var keeps = assigns && keeps(key);
         var wasBegun = key.isBegun;
         var place = keys.next;
         var drafts = key.drafts;
@@ -121,7 +122,7 @@ final class ExpiryRules {
             clear(key);
         }
         var prepared =
-                marks.test(key) && Slot.expires(type)
+                marks != null && !assigns && Slot.expires(type) && marks.test(key)
                         ? changeMarking(key, type, operation)
                         : change(key, type, operation);
         if (wasBegun || prepared instanceof Prepared.Effect<E>) {
@@ -152,7 +153,7 @@ final class ExpiryRules {
     /// string has its own time.
     private <S extends Crdt<S, O, E>, O, E> Prepared<E> changeMarking(
             OpenKey key, DataType<S, O, E> type, O operation) {
-        var creates = !(operation instanceof StringValue.Operation.Assign) && types(key).isEmpty();
+        var creates = types(key).isEmpty();
         var field =
                 type == RecursiveResetMap.TYPE
                         ? NewValues.field(key.view(RecursiveResetMap.TYPE).at(time), operation)
@@ -174,6 +175,9 @@ final class ExpiryRules {
     /// Marks the value of a key if it is new, after the other changes of its life. The mark
     /// replaces the life that the request has seen, so that is given again.
     void markIfNew(OpenKey key) {
+        if (marks == null) {
+            return; // nearly always
+        }
         var said = said(key);
         var keeps = said instanceof Expiry.Operation.Free free && free.since().isPresent();
         if (!key.isNew && !keeps || !marks.test(key) || key.isLeftEmpty(time)) {

@@ -237,6 +237,11 @@ public final class KeyExpiryIndex {
         return entries.ceiling(LEFT_OVER) <= millis || deferredUntil.ceiling(0) <= millis;
     }
 
+    /// Whether a key with content, also a deferred one, expires up to `millis`.
+    boolean hasEnded(long millis) {
+        return entries.ceiling(0) <= millis || deferred.ceiling(0) <= millis;
+    }
+
     /// The next expiry after `millis`.
     public OptionalLong after(long millis) {
         var next = entries.ceiling(millis + 1);

@@ -75,6 +75,9 @@ public final class NewValues {
             return List.of(); // nearly always
         }
         var time = tagged.time().compareTo(now) < 0 ? tagged.time() : now;
+        if (!state.expiryIndex().hasEnded(time)) {
+            return List.of(); // a busy cluster is often late, and need not read each key twice
+        }
         var expired = new LinkedHashSet<Expired>();
         NamedChange.forEach(
                 tagged.payload(),
@@ -94,7 +97,7 @@ public final class NewValues {
     /// @param mayChange the keys that this replica may empty
     public static List<Location> beatenByDocuments(
             WorkingState state, Tagged<Transaction> tagged, Predicate<Location> mayChange) {
-        var beaten = new ArrayList<Location>(0);
+        var beaten = List.<Location>of();
         var effects = tagged.payload().effects();
         for (var i = 0; i < effects.size(); i++) {
             if (!(effects.get(i).effect() instanceof Replacements.Operation.Document)) {
@@ -109,6 +112,7 @@ public final class NewValues {
                     && mayChange.test(at)
                     && conflicts.givesWay(
                             tagged.seen()::contains, tagged.first().replica(), tagged.time())) {
+                beaten = beaten.isEmpty() ? new ArrayList<>(1) : beaten;
                 beaten.add(at);
             }
         }
@@ -127,7 +131,11 @@ public final class NewValues {
 
     private static boolean hasEndedUnseen(
             WorkingState state, NamedChange change, VectorClock seen, HybridTime time) {
-        var slot = change.objectsIn(state.slot(change.location()));
+        var ofKey = state.slot(change.location());
+        if (change.field().isEmpty() ? !ofKey.isOver(time) : !ofKey.fieldsLive()) {
+            return false;
+        }
+        var slot = change.objectsIn(ofKey);
         var lives = slot.get(Expiry.TYPE);
         // A map shows only the life that counts.
         var life = change.field().isEmpty() ? lives.beside(slot.get(StringValue.TYPE)) : lives;

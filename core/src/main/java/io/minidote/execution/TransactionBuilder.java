@@ -474,7 +474,7 @@ public final class TransactionBuilder implements Writing {
     /// See [io.minidote.state.Slot#hides].
     public boolean hides(Effect<?, ?, ?> effect) {
         var key = effect.key();
-        return key.type() == Expiry.TYPE
+        return effect.effect() instanceof Expiry.Operation.Reset
                 ? keys.open(key.bucket(), key.key()).newest.hides(effect)
                 : effect.isRemark();
     }

@@ -130,11 +130,12 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         if (!(first instanceof Prepared.Effect<E>(var prepared))) {
             return first;
         }
-        var asSeen = view.underRules(prepared, stamps.apply(offset), level);
+        var stamp = stamps.apply(offset);
+        var asSeen = view.underRules(prepared, stamp, level);
         var second = state.confirm(asSeen, view, self);
         if (second instanceof Prepared.Effect<E>(var asNow)) {
             var placed = new Placed<>(offset, asNow, asSeen);
-            append(placed);
+            append(placed, stamp);
             effects.add(placed);
         }
         return second;
@@ -218,20 +219,19 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         }
         for (var placed : effects) {
             if (!isDropped(placed)) {
-                append(placed);
+                append(placed, stamps.apply(placed.offset()));
             }
         }
     }
 
-    private void append(Placed<E> placed) {
+    private void append(Placed<E> placed, Stamp stamp) {
         if (byEntry != null) {
             byEntry.note(placed);
         }
-        apply(placed);
+        apply(placed, stamp);
     }
 
-    private void apply(Placed<E> placed) {
-        var stamp = stamps.apply(placed.offset());
+    private void apply(Placed<E> placed, Stamp stamp) {
         var effect = placed.effect();
         var same = view == state && (placed.asSeen() == effect || placed.asSeen().equals(effect));
         state =
@@ -356,7 +356,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
             put(trail, wholeView, wholeState);
             var isNeeded = false;
             for (var placed : trail.effects) {
-                apply(placed);
+                apply(placed, stamps.apply(placed.offset()));
                 isNeeded |= entries.isUndoable(placed.effect());
             }
             if (!trail.effects.isEmpty()) {
