@@ -32,6 +32,9 @@ public final class RangeRemoval {
     private final ReplicaNumbers numbers;
     private final RunBounds.Known seen;
 
+    /// Whether the issuer's view lacks earlier transactions of its own replica.
+    private final boolean hasGap;
+
     /// Covers all events that the issuer saw, also those behind a gap.
     private final RunBounds.Known atMostSeen;
 
@@ -57,7 +60,12 @@ public final class RangeRemoval {
         this.kind = kind;
         numbers = RunCodec.numbering(stamp.dot().replica(), runs.numbers());
         seen = RunBounds.Known.seenBy(stamp, numbers);
-        atMostSeen = new RunBounds.Known(stamp.seen().with(stamp.dot()), numbers);
+        hasGap = stamp.seen().get(stamp.dot().replica()) != stamp.first().counter() - 1;
+        // The undoing of a replacement has the winner's dot, and has seen nothing of its side.
+        var sawOnlyView = hasGap && stamp.dot().equals(stamp.first());
+        atMostSeen =
+                new RunBounds.Known(
+                        sawOnlyView ? stamp.seen() : stamp.seen().with(stamp.dot()), numbers);
         elements = runs.elements();
     }
 
@@ -93,7 +101,7 @@ public final class RangeRemoval {
                 && rank > from
                 && rank + node.size <= to
                 && moved.size() == pending
-                && stamp.seen().get(stamp.dot().replica()) == stamp.first().counter() - 1) {
+                && !hasGap) {
             rest.emptyAfter = atMostSeen;
         }
         return rest;
