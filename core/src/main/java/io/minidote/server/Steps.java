@@ -32,7 +32,7 @@ import io.minidote.server.life.Work;
 import io.minidote.server.members.Members;
 import io.minidote.server.reports.PeerReports;
 import io.minidote.server.reports.PromptReports;
-import io.minidote.server.time.Time;
+import io.minidote.server.time.Times;
 import io.minidote.strong.StrongHandler;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ final class Steps {
     private static final int TOGETHER = 64;
 
     private final Life life;
-    private final Time time;
+    private final Times time;
     private final Knowledge knowledge;
     private final Data data;
     private final Exchange exchange;
@@ -77,7 +77,7 @@ final class Steps {
 
     Steps(
             Life life,
-            Time time,
+            Times time,
             Knowledge knowledge,
             Data data,
             Exchange exchange,

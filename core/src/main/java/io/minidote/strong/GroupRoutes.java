@@ -78,7 +78,7 @@ final class GroupRoutes {
 
     /// A route precedes the link: a member that sends checks does not hear this replica.
     private ReplicaId next(ReplicaId member) {
-        if (host.settings().isEdge()) {
+        if (host.roles().isEdge()) {
             return host.uplink().orElse(member);
         }
         var route = toEdges.containsKey(member) ? toEdges.get(member) : route(member);
@@ -173,10 +173,10 @@ final class GroupRoutes {
         if (from.equals(host.self()) || !membership.contains(from) || !membership.contains(to)) {
             return false;
         }
-        if (host.settings().isEdge()) {
+        if (host.roles().isEdge()) {
             return isOwn;
         }
-        if (membership.isEdge(from)) {
+        if (host.roles().isEdge(from)) {
             heardEdge(from, peer);
         }
         if (relayed.message() instanceof Message.RouteCheck(var isEcho)) {

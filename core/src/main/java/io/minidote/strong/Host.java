@@ -26,6 +26,7 @@ import io.minidote.server.exchange.Exchange;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Presence;
+import io.minidote.server.peers.Roles;
 import io.minidote.server.peers.Silence;
 import io.minidote.server.time.Time;
 import io.minidote.state.Location;
@@ -105,6 +106,10 @@ public final class Host {
 
     Settings settings() {
         return settings;
+    }
+
+    Roles roles() {
+        return peers;
     }
 
     WorkingState state() {

@@ -113,7 +113,7 @@ public final class Participant {
 
     /// The response to new calls, if they can't succeed now.
     public Optional<Response> refusal() {
-        if (host.settings().isEdge() && host.uplink().isEmpty()) {
+        if (host.roles().isEdge() && host.uplink().isEmpty()) {
             return Optional.of(new Response.NoQuorum(NO_UPLINK));
         }
         return quorum.isLost()
@@ -169,7 +169,7 @@ public final class Participant {
 
     /// Messages for the peer of this name may have been lost.
     public void lost(String peer) {
-        if (host.settings().isEdge()
+        if (host.roles().isEdge()
                 || quorum.status.leader().filter(it -> it.name().equals(peer)).isPresent()) {
             own.sendAgain();
         }
@@ -189,7 +189,7 @@ public final class Participant {
 
     public void received(ReplicaId from, Bytes bytes) {
         if (Message.read(bytes) instanceof Decoded.Value<Message>(var message)) {
-            if (host.state().membership().isEdge(from)) {
+            if (host.roles().isEdge(from)) {
                 receivedFromEdge(from, message);
             } else {
                 received(from, message);
@@ -285,7 +285,7 @@ public final class Participant {
 
     /// Runs the calls that this replica has to run.
     public void step() {
-        if (!host.settings().isEdge()) {
+        if (!host.roles().isEdge()) {
             quorum.routes.step(quorum::needs);
             lostEntries.step(needed(), leader != null);
             deadlock.step();
@@ -316,7 +316,7 @@ public final class Participant {
     }
 
     private String trouble() {
-        if (host.settings().isEdge()) {
+        if (host.roles().isEdge()) {
             return host.uplink()
                     .map(hub ->
                             "no result through the uplink %s within strong.timeout"

@@ -91,7 +91,7 @@ public final class Rules {
     /// The fact about the group that is due: a group runs exactly while there are rules. A group
     /// whose founder was lost before its first entry is replaced.
     public static Optional<StrongFact.Kind> owed(Host host) {
-        if (host.settings().isEdge()) {
+        if (host.roles().isEdge()) {
             return Optional.empty();
         }
         var keys = host.state().strong();

@@ -20,7 +20,6 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.execution.ChangeListener;
-import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.StateAudit;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Folds;
@@ -35,14 +34,12 @@ import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Time;
-import io.minidote.state.ExpiryFront;
 import io.minidote.state.LostWrites;
 import io.minidote.state.Move;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
-import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ChangedObjects;
@@ -58,7 +55,7 @@ import java.util.function.LongSupplier;
 /// outbox that holds their results until they are on disk.
 ///
 /// It changes in four ways. The [Writer] issues own transactions, the [Inbox] delivers those of
-/// peers, [Merges] adopt whole states, and [LogReader] replays the log. These classes share the
+/// peers, [Merges] adopt whole states, and [LogReader] replays the log. Only this package sees the
 /// fields below. Other packages read through [Contents], and act through [ReplicaOutput].
 public final class Data implements Contents {
 
@@ -77,15 +74,16 @@ public final class Data implements Contents {
     /// Its frames are in the order of delivery, and its view covers only the persisted ones.
     final Outbox outbox;
 
-    /// These follow each change of the working state.
-    final Watches watches;
+    /// They learn of each change of the working state, in the order of the changes.
+    final ChangeFollowers followers;
 
+    /// Two of them, which also follow the single requests of an open [SharedTransaction].
     final KeyChangeFeed keyChangeFeed;
+
     final BlockedUpdates blockedUpdates;
+
+    /// The working state adds the own writes that lose against concurrent ones.
     final LostWrites lostWrites;
-    final OwnWrites ownWrites;
-    final DirectDependencies directDependencies;
-    public final UnconfirmedExpiries unconfirmedExpiries;
 
     /// The objects that the current transaction has changed. It is empty between transactions.
     final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
@@ -108,15 +106,13 @@ public final class Data implements Contents {
     /// The stable clock that the broadcast was told last.
     private VectorClock stabilized = VectorClock.EMPTY;
 
-    /// Blocked updates know of the keys that expired up to here.
-    private ExpiryFront expiredUpTo = ExpiryFront.START;
-
     /// False during the replay, which no later step returns to.
     private boolean hasBegun;
 
     private boolean isSnapshotWanted;
     private long changedElements;
 
+    private final UnconfirmedExpiries unconfirmedExpiries;
     private final OriginRuns originRuns;
     private final WriteCopies copies;
     private final ReplicaOutput output;
@@ -140,9 +136,7 @@ public final class Data implements Contents {
         this.settings = settings;
         this.time = time;
         this.knowledge = knowledge;
-        this.watches = watches;
         this.blockedUpdates = blockedUpdates;
-        this.ownWrites = ownWrites;
         this.joinedCluster = joinedCluster;
         var view = saved.view();
         lostWrites = new LostWrites(self, this::delivered);
@@ -158,10 +152,17 @@ public final class Data implements Contents {
                 "the saved view has %s, its heads %s",
                 view.clock(),
                 broadcast.delivered());
-        directDependencies = new DirectDependencies(saved.heads().isEmpty());
         outbox = new Outbox(saved.appends(), view);
         outbox.chains.merge(view.clock(), saved.chains());
         keyChangeFeed = new KeyChangeFeed(state, this::followExpiry, settings.expiring().perStep());
+        followers =
+                new ChangeFollowers(
+                        watches,
+                        keyChangeFeed,
+                        blockedUpdates,
+                        ownWrites,
+                        new DirectDependencies(saved.heads().isEmpty()),
+                        changedObjects);
         unconfirmedExpiries = new UnconfirmedExpiries(self, settings, time, knowledge, this);
         copies = new WriteCopies(self, life, peers, time, knowledge, this);
         output = new ReplicaOutput(self, this, outbox, copies);
@@ -222,7 +223,7 @@ public final class Data implements Contents {
     public void begin() {
         outbox.begin(view());
         unconfirmedExpiries.read();
-        watches.published(published(), outbox::emit);
+        followers.began(published(), outbox::emit);
         hasBegun = true;
     }
 
@@ -233,17 +234,7 @@ public final class Data implements Contents {
 
     /// Lets the blocked updates know of the keys that have expired.
     public void reportExpired() {
-        var now = time.expiry().millis();
-        expiredUpTo =
-                blockedUpdates.size() == 0
-                        ? ExpiryFront.at(now)
-                        : state.expiryIndex()
-                                .keys()
-                                .advance(
-                                        expiredUpTo,
-                                        now,
-                                        ExpiryIndex.STEP,
-                                        (key, _) -> blockedUpdates.expired(key));
+        followers.expired(state.expiryIndex(), time.expiry().millis());
     }
 
     /// See [KeyChangeFeed#want].
@@ -317,8 +308,7 @@ public final class Data implements Contents {
 
     /// Reports the changes of the view that [#release] has published.
     public void reportPublished() {
-        watches.published(published(), outbox::emit);
-        keyChangeFeed.published(published(), outbox::emit);
+        followers.published(published(), outbox::emit);
     }
 
     /// Lets out the other released actions.
@@ -378,12 +368,8 @@ public final class Data implements Contents {
                 state.returnedKeys()
                         .follow(now.millis(), time.steady(), settings.expiring().perStep());
         if (setback != null) {
-            keyChangeFeed.wentBack(setback);
-            if (setback.isVisible()) {
-                watches.returned(setback);
-                blockedUpdates.retryAll();
-                changed = true;
-            }
+            followers.wentBack(setback);
+            changed |= setback.isVisible();
         }
         return now;
     }
@@ -408,27 +394,16 @@ public final class Data implements Contents {
 
     // --- applied transactions
 
-    /// Applies a transaction. Listeners get the changes of each section, as at its origin.
+    /// See [ChangeFollowers#apply].
     void apply(
             Tagged<Transaction> tagged, BiConsumer<Tagged<Transaction>, ChangeListener> applier) {
-        if (keyChangeFeed.isWanted()) {
-            for (var section : Sections.split(tagged)) {
-                keyChangeFeed.before(section);
-                applier.accept(section, changedObjects);
-                keyChangeFeed.after(section);
-            }
-        } else {
-            applier.accept(tagged, changedObjects);
-        }
-        blockedUpdates.delivered(tagged.payload().effects());
+        followers.apply(tagged, applier);
         outbox.timeMarker.appended(tagged.time());
     }
 
     /// A transaction of this replica has been applied.
     void applied(Tagged<Transaction> tagged, OwnFrame own) {
-        watches.delivered(tagged, changedObjects.build());
-        directDependencies.issued();
-        ownWrites.issued(tagged);
+        followers.issued(tagged);
         outbox.append(own);
         outbox.timeMarker.appended(tagged.time());
         logged(tagged.payload());

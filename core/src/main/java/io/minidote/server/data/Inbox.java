@@ -145,8 +145,7 @@ public final class Inbox {
             Tagged<Transaction> tagged, BiConsumer<Tagged<Transaction>, ChangeListener> applier) {
         time.follow(tagged.time());
         data.apply(tagged, applier);
-        data.watches.delivered(tagged, data.changedObjects.build());
-        data.directDependencies.delivered(tagged);
+        data.followers.delivered(tagged);
     }
 
     public void append(Tagged<Transaction> tagged, Frame frame) {

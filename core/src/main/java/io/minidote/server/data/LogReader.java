@@ -92,15 +92,9 @@ public final class LogReader {
         data.state.apply(tagged, data.changedObjects);
         data.lostWrites.endReplay();
         evictor.replayed(tagged);
-        data.watches.replayed(tagged, data.changedObjects.build());
         var isOwn = tagged.first().replica().equals(self);
         time.replayed(tagged.time(), isOwn);
-        if (isOwn) {
-            data.directDependencies.issued();
-            data.ownWrites.issued(tagged);
-        } else {
-            data.directDependencies.delivered(tagged);
-        }
+        data.followers.replayed(tagged, isOwn);
         data.outbox.replayed();
         data.count(tagged.payload());
     }

@@ -50,10 +50,7 @@ public final class Merges {
         knowledge.merge(view.stable());
         data.state.stabilize(knowledge.stable());
         time.follow(theirs.time());
-        data.directDependencies.merged();
-        data.watches.merged(data.delivered());
-        data.keyChangeFeed.merged();
-        data.blockedUpdates.retryAll();
+        data.followers.merged(data.delivered());
         data.outbox.countMerge();
         data.changed = true;
         data.outbox.emit(new Action.Adopt(data.saved()));

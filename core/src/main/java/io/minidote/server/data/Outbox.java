@@ -21,10 +21,10 @@ import java.util.List;
 /// A step lists frames for the log. The loop appends them and steps the replica again with the
 /// number of persisted frames. That step releases the new view first, then the replies, and then
 /// the transactions that peers may get.
-public final class Outbox {
+final class Outbox {
 
     /// The maximum that a frame takes in the log beside its bytes.
-    public static final int FRAME_OVERHEAD = 192;
+    static final int FRAME_OVERHEAD = 192;
 
     /// The held actions of one step, which leave together.
     private record Held(long untilPersisted, List<Action> actions) {}
@@ -36,9 +36,9 @@ public final class Outbox {
     private List<Action> actions = new ArrayList<>();
 
     /// The hashes of all frames in the log, and of those before it.
-    public final HashChains chains = new HashChains();
+    final HashChains chains = new HashChains();
 
-    public final TimeMarker timeMarker = new TimeMarker(this);
+    final TimeMarker timeMarker = new TimeMarker(this);
 
     private final Deque<Held> held = new ArrayDeque<>();
 
@@ -81,31 +81,31 @@ public final class Outbox {
         return published;
     }
 
-    public long appended() {
+    long appended() {
         return appended;
     }
 
-    public long room() {
+    long room() {
         return room;
     }
 
-    public long reserve() {
+    long reserve() {
         return reserve;
     }
 
     /// Whether frames are listed that the log does not have yet.
-    public boolean hasListed() {
+    boolean hasListed() {
         return listed > 0;
     }
 
     /// @param bytes the room of the log, without the listed frames
-    public void room(long bytes, long reserve) {
+    void room(long bytes, long reserve) {
         room = bytes - listed;
         this.reserve = reserve;
     }
 
     /// Sets the room to its value before frames for which the log will grow.
-    public void restoreRoom(long bytes) {
+    void restoreRoom(long bytes) {
         room = bytes;
     }
 
@@ -116,18 +116,18 @@ public final class Outbox {
     }
 
     /// Counts a replayed frame, which is in the log already.
-    public void replayed() {
+    void replayed() {
         appended++;
         persisted++;
     }
 
     /// True if nothing waits for the disk, or for the end of a
     /// [io.minidote.server.exchange.PushPause].
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return held.isEmpty() && holding.isEmpty() && unsent.isEmpty();
     }
 
-    public void persisted(long appends) {
+    void persisted(long appends) {
         Invariant.check(
                 appends >= persisted && appends <= appended,
                 "%s frames are persisted, but it was %s, and %s were appended",
@@ -137,7 +137,7 @@ public final class Outbox {
         persisted = appends;
     }
 
-    public void append(Frame frame) {
+    void append(Frame frame) {
         actions.add(new Action.Append(frame));
         chains.add(frame);
         appended++;
@@ -153,7 +153,7 @@ public final class Outbox {
     }
 
     /// The length of the transactions that [#takeSendable] would return.
-    public long sendableBytes() {
+    long sendableBytes() {
         var bytes = 0L;
         for (var next : unsent) {
             bytes += next.untilPersisted() <= persisted ? next.own().whole().bytes().length() : 0;
@@ -162,21 +162,21 @@ public final class Outbox {
     }
 
     /// Counts a merged state as one append.
-    public void countMerge() {
+    void countMerge() {
         appended++;
     }
 
     /// Adds an action that leaves at once. It must not depend on anything that is not persisted.
-    public void emit(Action action) {
+    void emit(Action action) {
         actions.add(action);
     }
 
     /// Adds an action that waits until everything appended so far is persisted.
-    public void hold(Action action) {
+    void hold(Action action) {
         holding.add(action);
     }
 
-    public void endBatch() {
+    void endBatch() {
         if (!holding.isEmpty()) {
             held.add(new Held(appended, holding));
             holding = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class Outbox {
     /// client finds its update in the view when it gets the reply. The others follow with [#flush].
     ///
     /// @return whether there is a newer view
-    public boolean release() {
+    boolean release() {
         var before = published;
         while (!held.isEmpty() && held.peek().untilPersisted() <= persisted) {
             for (var action : held.remove().actions()) {
@@ -214,7 +214,7 @@ public final class Outbox {
         return published != before;
     }
 
-    public void flush() {
+    void flush() {
         if (!released.isEmpty()) {
             actions.addAll(released);
             released = new ArrayList<>();
@@ -222,7 +222,7 @@ public final class Outbox {
     }
 
     /// The own transactions that have been persisted since the last call.
-    public List<OwnFrame> takeSendable() {
+    List<OwnFrame> takeSendable() {
         var sendable = new ArrayList<OwnFrame>();
         while (!unsent.isEmpty() && unsent.peek().untilPersisted() <= persisted) {
             sendable.add(unsent.remove().own());
@@ -230,7 +230,7 @@ public final class Outbox {
         return sendable;
     }
 
-    public List<Action> drain() {
+    List<Action> drain() {
         timeMarker.endStep();
         var drained = actions;
         actions = new ArrayList<>();

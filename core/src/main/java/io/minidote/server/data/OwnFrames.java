@@ -39,7 +39,7 @@ final class OwnFrames {
             return OwnFrame.of(whole);
         }
         var before = data.head(self);
-        var direct = data.directDependencies.dots().orElse(VectorClock.EMPTY);
+        var direct = data.followers.directDependencies();
         return !direct.isEmpty() && remembers(direct)
                 ? new OwnFrame(
                         whole, Optional.of(BriefCodec.write(tagged, before, direct, this::past)))

@@ -8,7 +8,7 @@ import java.time.Instant;
 
 /// Emits the [TimeMark]s of the log. Timestamps nearly always tell when a frame was appended, so
 /// only the other steps get a mark. All times are milliseconds since 1970.
-public final class TimeMarker {
+final class TimeMarker {
 
     /// A clock that is further ahead than this is wrong.
     private static final long AHEAD = MachineClocks.CLOSE.toMillis();
@@ -108,7 +108,7 @@ public final class TimeMarker {
     }
 
     /// Marks the state that a merge in place is about to append.
-    public void beforeMergeInPlace() {
+    void beforeMergeInPlace() {
         endStep();
         emit(new TimeMark(to, to + 1, now, false));
     }

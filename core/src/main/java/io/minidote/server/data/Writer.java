@@ -29,6 +29,7 @@ import io.minidote.server.knowledge.Known;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
+import io.minidote.server.peers.Roles;
 import io.minidote.server.time.Time;
 import io.minidote.shard.Slots;
 import io.minidote.state.ExpiryHold;
@@ -90,6 +91,7 @@ public final class Writer implements Issuer {
     private final ReplicaId self;
     private final Settings settings;
     private final LifeState life;
+    private final Roles peers;
     private final Time time;
     private final Data data;
     private final ReplicaOutput output;
@@ -135,6 +137,7 @@ public final class Writer implements Issuer {
         this.self = self;
         this.settings = settings;
         this.life = life;
+        this.peers = peers;
         this.time = time;
         this.data = data;
         this.output = output;
@@ -154,7 +157,7 @@ public final class Writer implements Issuer {
                         output,
                         this,
                         new Surroundings(
-                                data.watches::touched,
+                                data.followers::touched,
                                 shareholder,
                                 this::allowsParts,
                                 bytes -> data.state.layout().fits().test(bytes),
@@ -422,7 +425,7 @@ public final class Writer implements Issuer {
                     .flatMap(local -> execute(id, view, local));
         }
         if (outcome instanceof Intent.Outcome.Done(var result)) {
-            var record = data.unconfirmedExpiries.recordBefore(builder);
+            var record = data.unconfirmedExpiries().recordBefore(builder);
             if (record.isPresent()) {
                 return executeAfter(record.get(), id, view, intent);
             }
@@ -459,7 +462,7 @@ public final class Writer implements Issuer {
             output.reply(id, refusal.get());
             return Optional.empty();
         }
-        data.unconfirmedExpiries.read();
+        data.unconfirmedExpiries().read();
         return execute(id, view, intent, shared.draft(view));
     }
 
@@ -502,7 +505,7 @@ public final class Writer implements Issuer {
                         || need == CopyNeed.IF_CHANGED
                                 && (once.isPresent() || !builder.effects().isEmpty());
         var early =
-                settings.isEdge() && administers(builder.effects())
+                peers.isEdge() && administers(builder.effects())
                         ? new Response.Refused(ReservedBuckets.ONLY_AT_HUBS)
                         : strong.get().refusal(builder.effects());
         if (early == null && needsCopies) {
@@ -631,8 +634,8 @@ public final class Writer implements Issuer {
     }
 
     /// Whether every member can read these effects. Transactions use new ones only where
-    /// `Writing#level` permits; this is for what was not decided there, such as the updates of an
-    /// earlier replica of this node that are reissued.
+    /// [io.minidote.replica.Writing#level] permits; this is for what was not decided there, such as
+    /// the updates of an earlier replica of this node that are reissued.
     public boolean mayWrite(List<Effect<?, ?, ?>> effects) {
         return data.level() == Upgrade.LEVEL
                 || effects.stream().allMatch(effect -> effect.level() <= data.level());

@@ -46,7 +46,7 @@ public final class JoinDecision {
         record JoinAlone() implements Step {}
     }
 
-    public final NearDonors nearDonors;
+    final NearDonors nearDonors;
 
     private final ReplicaId self;
     private final Presence peers;

@@ -12,6 +12,7 @@ import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Writer;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
+import io.minidote.server.peers.Roles;
 import io.minidote.state.ReservedBuckets;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class UpgradeHandler {
     private final ReplicaId self;
     private final Settings settings;
     private final LifeState life;
+    private final Roles peers;
     private final Contents data;
     private final ReplicaOutput output;
     private final Writer writer;
@@ -44,12 +46,14 @@ final class UpgradeHandler {
             ReplicaId self,
             Settings settings,
             LifeState life,
+            Roles peers,
             Contents data,
             ReplicaOutput output,
             Writer writer) {
         this.self = self;
         this.settings = settings;
         this.life = life;
+        this.peers = peers;
         this.data = data;
         this.output = output;
         this.writer = writer;
@@ -105,7 +109,7 @@ final class UpgradeHandler {
     }
 
     void wantHold(boolean holds) {
-        if (settings.isEdge()) {
+        if (peers.isEdge()) {
             output.note(
                     holds
                             ? "the file hold-level has no effect at an edge: hold the level at a hub"
@@ -119,7 +123,7 @@ final class UpgradeHandler {
     ///
     /// @return the reason if it was refused
     Optional<Response> changeHold(boolean holds) {
-        if (settings.isEdge()) {
+        if (peers.isEdge()) {
             return Optional.of(new Response.Refused(ReservedBuckets.ONLY_AT_HUBS));
         }
         if (!life.may(Work.MAINTAIN)) {
