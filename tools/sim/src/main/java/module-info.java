@@ -11,5 +11,6 @@ module io.minidote.sim {
     exports io.minidote.sim.cost;
     exports io.minidote.sim.disk;
     exports io.minidote.sim.model;
+    exports io.minidote.sim.tally;
     exports io.minidote.sim.workload;
 }

@@ -6,6 +6,7 @@ import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;
 import io.minidote.turn.RequestLine;

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.tally.Tally;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.RunHistory;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.util.List;
 
 /// Cuts a node off, and kills it more often than a [RunHistory] has runs. Each start checks its

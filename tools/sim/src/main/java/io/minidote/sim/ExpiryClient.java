@@ -11,6 +11,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.sim.time.DriftingClock;
 import io.minidote.sim.workload.Mayfly;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Partition;
+import io.minidote.sim.tally.Count;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

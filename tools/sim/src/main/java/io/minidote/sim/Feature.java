@@ -1,6 +1,8 @@
 package io.minidote.sim;
 
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
+import io.minidote.sim.tally.Tally;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

@@ -4,6 +4,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.KeyChange;
 import io.minidote.sim.checker.CopyEndsEqual;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.util.LinkedHashMap;

@@ -16,6 +16,7 @@ import io.minidote.sim.checker.TrueHistories;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
+import io.minidote.sim.tally.Count;
 import io.minidote.sim.time.Pace;
 import io.minidote.state.MemoryLimit;
 import java.time.Duration;

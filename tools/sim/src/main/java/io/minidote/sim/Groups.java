@@ -6,6 +6,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.StrongStatus;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Transaction;

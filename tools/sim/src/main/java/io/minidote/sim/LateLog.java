@@ -6,6 +6,7 @@ import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

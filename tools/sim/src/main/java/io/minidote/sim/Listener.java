@@ -4,6 +4,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 
 /// A client with a watch, which moves from node to node and resumes from the clock of its last
 /// event.

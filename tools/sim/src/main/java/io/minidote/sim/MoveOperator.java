@@ -6,6 +6,7 @@ import io.minidote.move.MoveStep;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.MoveFact.Phase;
 import java.time.Duration;
 import java.util.List;

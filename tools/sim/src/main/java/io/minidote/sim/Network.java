@@ -12,6 +12,7 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.Uplinks;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

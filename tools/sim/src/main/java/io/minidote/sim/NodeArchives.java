@@ -16,6 +16,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.storage.Archives;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;

@@ -24,6 +24,7 @@ import io.minidote.replica.Settings;
 import io.minidote.server.life.NodeLife;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.tally.Count;
 import io.minidote.sim.workload.Stock;
 import io.minidote.state.Digest;
 import io.minidote.state.LogTimes;

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.replica.Input;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.util.List;
 
 /// The knowledge of a node's link about processes, in runs with [Feature#LINK_REPORTS].

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.tally.Count;
 import io.minidote.state.StablePoint;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;

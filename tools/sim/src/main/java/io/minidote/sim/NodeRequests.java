@@ -9,6 +9,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.NothingUntold;
+import io.minidote.sim.tally.Count;
 import io.minidote.turn.PendingCall;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.storage.Disk;
 import io.minidote.storage.SyncMode;
 import io.minidote.storage.UnsyncedMark;

@@ -6,6 +6,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

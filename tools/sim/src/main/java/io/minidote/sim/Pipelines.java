@@ -13,6 +13,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
+import io.minidote.sim.tally.Count;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Settings;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.SavedState;
 import io.minidote.storage.Disk;
 import io.minidote.storage.LogOptions;

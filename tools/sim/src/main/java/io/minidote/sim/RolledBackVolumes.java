@@ -4,6 +4,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;

@@ -6,6 +6,7 @@ import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.EdgeLayout;
 import io.minidote.sim.model.Recording;
+import io.minidote.sim.tally.Tally;
 import io.minidote.sim.time.Agenda;
 import io.minidote.sim.time.Trace;
 import java.util.List;

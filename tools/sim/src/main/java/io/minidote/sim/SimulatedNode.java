@@ -17,6 +17,7 @@ import io.minidote.server.life.NodeLife;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.sim.time.DriftingClock;
 import io.minidote.sim.time.NodeProcess;
 import io.minidote.sim.workload.Mark;

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Status;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -5,6 +5,7 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.link.Line;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.DedupWindow;
 import java.time.Duration;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
+import io.minidote.sim.tally.Count;
 import io.minidote.sim.workload.Decision;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,6 +9,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;

@@ -4,6 +4,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import io.minidote.state.View;
 import io.minidote.storage.StateFiles;
 import java.util.EnumMap;

@@ -4,6 +4,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -7,6 +7,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
+import io.minidote.sim.tally.Count;
 import io.minidote.sim.workload.Mark;
 import java.time.Duration;
 import java.util.ArrayList;

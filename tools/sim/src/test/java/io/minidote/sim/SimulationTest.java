@@ -2,6 +2,8 @@ package io.minidote.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.sim.tally.Count;
+import io.minidote.sim.tally.Tally;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

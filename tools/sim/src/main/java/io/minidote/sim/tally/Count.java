@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.tally;
 
 /// The events that a run counts. One that never happens in a whole suite of runs tests nothing.
 public enum Count {

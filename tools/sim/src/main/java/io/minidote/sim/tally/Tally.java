@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.tally;
 
 import io.minidote.sim.checker.Checker;
 import java.io.IOException;
@@ -38,16 +38,16 @@ public final class Tally {
         return new TreeMap<>(checks);
     }
 
-    void add(Count count) {
+    public void add(Count count) {
         add(count, 1);
     }
 
-    void add(Count count, long times) {
+    public void add(Count count, long times) {
         counts.merge(count, times, Long::sum);
     }
 
     /// Adds the checks of one run.
-    void add(List<Checker> checkers) {
+    public void add(List<Checker> checkers) {
         runs++;
         for (var checker : checkers) {
             checks.merge(checker.promise(), checker.checks(), Long::sum);
@@ -108,7 +108,7 @@ public final class Tally {
         return count.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    static int inOrder(String one, String other) {
+    public static int inOrder(String one, String other) {
         var order = Integer.compare(number(one), number(other));
         return order != 0 ? order : one.compareTo(other);
     }

@@ -1,13 +1,14 @@
-package io.minidote.sim;
+package io.minidote.sim.disk;
 
-import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.tally.Count;
+import io.minidote.sim.tally.Tally;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /// Damages the files of a node, and counts the faults of its disk.
-final class DiskFaults {
+public final class DiskFaults {
     /// Minimum bytes of a segment's header.
     private static final int SEGMENT_HEADER = 56;
 
@@ -21,7 +22,7 @@ final class DiskFaults {
     /// the mark that vouches for that write, so then only the header is changed.
     ///
     /// @return the name of the file; empty if the disk has no such file
-    static Optional<String> flipBit(SimulatedDisk disk, boolean wasKilled, Chance chance) {
+    public static Optional<String> flipBit(SimulatedDisk disk, boolean wasKilled, Chance chance) {
         var files = disk.sizes();
         files.keySet().removeIf(name -> !name.endsWith(".log") && !name.endsWith(".snap"));
         if (files.isEmpty()) {
@@ -44,7 +45,7 @@ final class DiskFaults {
     }
 
     /// Adds the faults of a disk that the run no longer uses.
-    static void count(SimulatedDisk disk, Tally tally) {
+    public static void count(SimulatedDisk disk, Tally tally) {
         var counts = disk.counts();
         tally.add(Count.SECTORS_LOST, counts.sectorsLost());
         tally.add(Count.SECTORS_TORN, counts.sectorsTorn());
