@@ -87,7 +87,7 @@
             <scope>provided</scope>
         </dependency>
         <dependency>
-            <!-- Values that are not Serializable, and those of release 0.7. -->
+            <!-- Values that are not Serializable, and stored ones without a signature. -->
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
             <optional>true</optional>

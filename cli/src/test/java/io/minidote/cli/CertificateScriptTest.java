@@ -57,7 +57,7 @@ class CertificateScriptTest {
         assertThat(shell.run("cat ca.pem node.key")).isEqualTo(before);
     }
 
-    /// Earlier releases made authorities without a key usage.
+    /// An old authority may lack a key usage.
     @Test
     void renewalRepairsAnAuthorityAndWorksWithTheOldFiles() throws Exception {
         shell.run(

@@ -152,8 +152,7 @@ class RestoreTest {
         ask(at, "MINIDOTE.AFTER " + ask(with, "MINIDOTE.CLOCK").text());
     }
 
-    /// Each key in one entry, as in the backups of the earlier release. Equal values are equal
-    /// bytes.
+    /// Each key in one entry, as in old backups. Equal values are equal bytes.
     private static List<BackupFile.Entry> wholeKeys(RespConnection at) throws IOException {
         var all = new ArrayList<BackupFile.Entry>();
         ask(at, "MINIDOTE.EXPORT BEGIN");

@@ -13,7 +13,6 @@ class DurationConverterTest {
 
     private final DurationConverter converter = new DurationConverter();
 
-    /// The release before takes these for `minidote leave --timeout`.
     @ParameterizedTest
     @ValueSource(strings = {"3600000ms", "3600 s", "60min", "1h"})
     void flagsTakeWhatSettingsTake(String text) {

@@ -4,8 +4,8 @@ import java.util.List;
 
 /// Some values of the running hash of one origin's frames.
 ///
-/// @param since the number of events that the hash leaves out, because they came in a state of an
-///   earlier release. Only hashes with the same number can be compared
+/// @param since the number of events that the hash leaves out, because they came in a stored state
+///   without hashes. Only hashes with the same number can be compared
 /// @param marks at least one, by ascending counters; the last is the end of the origin's stream
 public record Chain(long since, List<Mark> marks) {
 

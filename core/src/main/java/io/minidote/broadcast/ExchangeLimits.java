@@ -5,8 +5,7 @@ import java.time.Duration;
 /// The limits of the exchange with peers, each with the name of its setting.
 ///
 /// @param transactionBytes `limit.transaction`: maximum bytes of one transaction
-/// @param earlierTransactionBytes maximum bytes of a transaction that members of the earlier
-///   release accept; they don't announce it
+/// @param unannouncedBytes the same for a member that has not announced its limit
 /// @param waitingBytes `limit.waiting`: maximum bytes of transactions that wait for others
 /// @param windowBytes `limit.window`: maximum bytes sent to one peer and not yet acknowledged; the
 ///   last transaction may exceed it
@@ -20,7 +19,7 @@ import java.time.Duration;
 /// @param retryAfter time without progress after which a request or a probe is repeated
 public record ExchangeLimits(
         int transactionBytes,
-        int earlierTransactionBytes,
+        int unannouncedBytes,
         long waitingBytes,
         long windowBytes,
         long tailBytes,

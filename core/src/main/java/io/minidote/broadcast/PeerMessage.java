@@ -406,8 +406,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// The sender keeps being told to start over, so it does not vouch for the receiver. Format
-    /// level 2.
+    /// The sender keeps being told to start over, so it does not vouch for the receiver.
     record Accused() implements PeerMessage {}
 
     /// A message for the sake of clients that change nodes.

@@ -60,7 +60,7 @@ public final class RunRecords {
         return Bytes.of("%016x %d %d".formatted(run.name(), run.from(), events));
     }
 
-    /// All known runs. Those of earlier releases have no record, and are only in `latest`.
+    /// All known runs. Stored data may have runs without a record, which are only in `latest`.
     public RunHistory with(RunHistory latest) {
         return new RunHistory(entries.stream().map(Entry::run).toList()).and(latest);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// A request with an id, and the rules that tell its repetition from another request.
 ///
 /// @param seal the user and the content of the request; without it, the id alone decides
-/// @param readsAll whether it may get an answer of an earlier release, whose user is unknown
+/// @param readsAll whether it may get a stored answer without a seal, whose user is unknown
 public record NamedRequest(RequestId id, Optional<SealedAnswer.Seal> seal, boolean readsAll) {
 
     /// The user of requests that need no login.

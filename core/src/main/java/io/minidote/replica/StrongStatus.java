@@ -60,9 +60,7 @@ public record StrongStatus(
                 return "in force";
             }
             var names = String.join(", ", missing.stream().map(ReplicaId::toString).toList());
-            return "waits for "
-                    + obstacle.map(it -> names.isEmpty() ? it : it + ": " + names)
-                            .orElse(names.isEmpty() ? "the voters" : names);
+            return "waits for " + obstacle.orElse(names.isEmpty() ? "the voters" : names);
         }
 
         /// The reason to refuse a write of its keys.

@@ -60,7 +60,7 @@ public final class LogTimes {
         long reading(long index, long stamp) {
             var before = marks.floorEntry(index);
             var least = before == null ? begin : before.getValue().millis();
-            // A mark may be missing: an earlier release writes none, and a power loss takes some.
+            // A mark may be missing: old logs have none, and a power loss takes some.
             var isImpossible = stamp > Math.max(latest - shift, end) + TimeMark.EVERY.toMillis();
             if (isImpossible || before != null && index < before.getValue().to()) {
                 return least;

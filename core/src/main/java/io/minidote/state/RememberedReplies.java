@@ -15,7 +15,7 @@ import java.util.Optional;
 /// again. An immutable value.
 ///
 /// Each user has its own ids. If several users choose the same id, the earliest answer is kept
-/// under the id itself, where earlier releases look for it. The others are kept under an alias.
+/// under the id itself. The others are kept under an alias.
 ///
 /// Replicas with equal clocks may remember different answers, because each drops them by its own
 /// [DedupWindow]. So they are not included in a [Digest].

@@ -10,10 +10,9 @@ import java.util.Optional;
 
 /// A remembered answer with its seal: the fingerprints of the user and of the request.
 ///
-/// Earlier releases store answers without a seal. Their Redis door reads an answer as two byte
-/// strings, the replies in RESP2 and RESP3, and any other answer as OK. So the seal is written as
-/// an attribute of RESP3 at the start of the second string, and these releases still give the first
-/// reply. An answer of another form follows as a third string.
+/// Stored data may have answers without a seal. An answer of the Redis door is two byte strings,
+/// the replies in RESP2 and RESP3. The seal is an attribute of RESP3 at the start of the second
+/// string. An answer of another form follows as a third string.
 public record SealedAnswer(Seal seal, Bytes answer) {
 
     private static final Bytes BEFORE = Bytes.of("|1\r\n+seal\r\n+");

@@ -158,7 +158,6 @@ class AntiEntropyTest {
         assertThat(out).containsExactly("peer: self 6..7", "peer: self 8..8");
     }
 
-    /// A peer of an earlier release asks for it each second, until all of it has arrived.
     @Test
     void theBacklogBeyondTheWindowIsEstimated() {
         acknowledge(PEER, clock(0, 0));

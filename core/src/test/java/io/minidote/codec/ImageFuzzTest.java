@@ -8,8 +8,8 @@ import io.minidote.store.Layout;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The chunks of format level 5, each with its length before it. The seeds are the golden files of
-/// all types: their bytes stand in snapshots.
+/// The chunks of images, each with its length before it. The seeds are the golden files of all
+/// types: their bytes stand in snapshots.
 class ImageFuzzTest extends FuzzTarget {
     @Override
     public void hold(byte[] input) {

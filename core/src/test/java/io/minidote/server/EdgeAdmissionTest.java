@@ -68,7 +68,7 @@ class EdgeAdmissionTest extends EdgeScenario {
         hubs.cluster.limits =
                 new ExchangeLimits(
                         4_096,
-                        usual.earlierTransactionBytes(),
+                        usual.unannouncedBytes(),
                         usual.waitingBytes(),
                         usual.windowBytes(),
                         usual.tailBytes(),

@@ -214,7 +214,7 @@ class InterruptedTransferTest extends TransferScenario {
         assertThat(receiver.notes).anyMatch(it -> it.contains(reason));
     }
 
-    /// Receivers of earlier releases do so after three silent requests.
+    /// A receiver that has missed the announcement does so after three silent requests.
     @Test
     void aReceiverThatBeginsAgainGetsTheSameFile() {
         donor.wanted.clear();

@@ -205,7 +205,7 @@ class StrongExpiryTest extends StrongScenario {
         var _ =
                 update(
                         b,
-                        writing -> { // as a member of an earlier release does
+                        writing -> { // a stored log may have such a removal
                             ((TransactionBuilder) writing)
                                     .collect(List.of(new Expired(QUEUE, Optional.empty())));
                             return new Intent.Outcome.Done(true);

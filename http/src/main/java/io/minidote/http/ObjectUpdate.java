@@ -238,7 +238,7 @@ final class ObjectUpdate {
     }
 
     /// The view at a remembered clock. It is the newest view if history no longer has that moment,
-    /// or if an earlier release has remembered no clock.
+    /// or if the stored answer has no clock.
     private View viewAt(Bytes clock) {
         var newest = replica.access().view();
         if (clock.length() == 0) {

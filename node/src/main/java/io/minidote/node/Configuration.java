@@ -451,7 +451,7 @@ public final class Configuration {
         var usual = ExchangeLimits.DEFAULT;
         return new ExchangeLimits(
                 get(Setting.LIMIT_TRANSACTION).intValue(),
-                ValueLimits.earlier(this),
+                ValueLimits.unannounced(this),
                 get(Setting.LIMIT_WAITING),
                 window(),
                 get(Setting.LIMIT_TAIL),

@@ -134,8 +134,8 @@ final class ValueLimits {
         return LongStream.of(bytes).min().orElseThrow();
     }
 
-    /// What members of the release before take: 8 MiB, unless an operator has set it for all.
-    static int earlier(Configuration configuration) {
+    /// The limit of a member that has announced none: 8 MiB, unless an operator has set it for all.
+    static int unannounced(Configuration configuration) {
         var own = configuration.get(Setting.LIMIT_TRANSACTION);
         return (int)
                 (configuration.isSet(Setting.LIMIT_TRANSACTION) ? own : Math.min(own, 8 << 20));

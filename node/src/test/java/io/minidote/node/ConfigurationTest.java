@@ -350,7 +350,6 @@ class ConfigurationTest {
                 .isGreaterThan(usual.get(Setting.LIMIT_VALUE));
     }
 
-    /// These were enough for the release before.
     @Test
     void theUsualValueGivesWayToLimitsThatAreSet() throws IOException {
         for (var line :

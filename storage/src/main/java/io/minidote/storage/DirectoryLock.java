@@ -107,7 +107,7 @@ final class DirectoryLock implements Closeable {
         } catch (IOException _) {
             // This file system locks no directories. The other checks remain.
         }
-        // An earlier release does not lock the directory, and a hard link lies in another one.
+        // A hard link to the file lies in another directory.
         if (isWrittenBy("self")) {
             throw inUse(HERE);
         }

@@ -69,7 +69,7 @@ public final class StoredSnapshot {
     /// The chunks of one snapshot, read one at a time.
     public static final class Chunks implements Closeable {
 
-        /// Only earlier releases wrote longer chunks, each with a whole key.
+        /// Only snapshots of an old format have longer chunks, each with a whole key.
         private static final int SHORT_CHUNK = 1 << 20;
 
         private final String path;

@@ -64,7 +64,7 @@ class DirectoryLockTest {
         }
     }
 
-    /// An earlier release in another class loader has only the system's lock.
+    /// Other code of this process may have only the system's lock.
     @Test
     void aPlainLockOfThisProcessIsKept() throws Exception {
         DataDirectory.open(folder, "a", 1).close();

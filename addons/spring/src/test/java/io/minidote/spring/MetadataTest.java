@@ -35,7 +35,7 @@ class MetadataTest {
                         property(
                                 "minidote.trusted-packages",
                                 TEXTS,
-                                "further packages whose classes may be in the unsigned JSON of release 0.7",
+                                "further packages whose classes may be in stored JSON without a signature",
                                 null),
                         property(
                                 "minidote.cache.time-to-live",

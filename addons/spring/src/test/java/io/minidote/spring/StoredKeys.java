@@ -19,7 +19,7 @@ final class StoredKeys {
 
     private StoredKeys() {}
 
-    /// As in a cluster that has run release 0.7 until now.
+    /// As in a cluster that has stored unsigned JSON until now.
     static void acceptUnsigned(ApplicationContext context) {
         var end = ByteBuffer.allocate(17).put((byte) 0xFF).putLong(0);
         end.putLong(Instant.now().plus(Duration.ofDays(30)).toEpochMilli());

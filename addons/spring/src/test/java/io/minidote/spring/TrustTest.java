@@ -50,7 +50,7 @@ class TrustTest {
     private final ApplicationContextRunner program =
             Programs.inMemory("minidote.redis.port=0", "minidote.http.port=0");
 
-    /// The ports of release 0.7 let a client store any bytes in the starter's buckets.
+    /// Stored data may have any bytes that a client wrote into the starter's buckets.
     @Test
     void bytesWithoutTheClustersSignatureAreNotDeserialised() throws IOException {
         var plain = new ByteArrayOutputStream();

@@ -33,10 +33,10 @@ public final class FrameLimit {
     /// follows.
     private Optional<Response> refuseForOthers(int bytes) {
         if (settings.release().announces()
-                && bytes > Math.min(SMALL, settings.limits().earlierTransactionBytes())) {
+                && bytes > Math.min(SMALL, settings.limits().unannouncedBytes())) {
             var smallest =
                     data.upgrade()
-                            .smallest(settings.limits().earlierTransactionBytes())
+                            .smallest(settings.limits().unannouncedBytes())
                             .filter(each -> each.getValue() < bytes)
                             .filter(each -> !each.getKey().equals(self));
             if (smallest.isPresent()) {
@@ -63,15 +63,13 @@ public final class FrameLimit {
         if (limitsFrom.isEmpty() || limitsFrom.get() != upgrade) {
             limitsFrom = Optional.of(upgrade);
             mostBytes =
-                    upgrade.smallest(limits.earlierTransactionBytes())
+                    upgrade.smallest(limits.unannouncedBytes())
                             .filter(least -> !least.getKey().equals(self))
                             .map(least ->
                                     Math.min(
                                             Math.max(
                                                     least.getValue(),
-                                                    Math.min(
-                                                            SMALL,
-                                                            limits.earlierTransactionBytes())),
+                                                    Math.min(SMALL, limits.unannouncedBytes())),
                                             limits.transactionBytes()))
                             .orElse(limits.transactionBytes());
         }

@@ -25,7 +25,7 @@ final class ClockRound {
     private final Map<ReplicaId, Instant> asked = new TreeMap<>();
     private final Map<ReplicaId, VectorClock> answers = new TreeMap<>();
 
-    /// @param number higher than that of all earlier rounds; negative, unlike those of other probes
+    /// @param number higher than that of all earlier rounds
     ClockRound(Times time, Contents data, ReplicaOutput output, long number, Instant now) {
         this.time = time;
         this.data = data;

@@ -16,10 +16,10 @@ record Introduction(long process, long cluster, PeerAddress address, String shar
         this(process, cluster, address, shard, Role.HUB);
     }
 
-    /// The upper half of `process`: `LNK4`. Peers send no frames but the oldest without it.
+    /// The upper half of `process`: `LNK4`. A peer without it is refused as too old.
     private static final long EXTENDED = 0x4C4E4B34L;
 
-    /// The `process` of a node .
+    /// The `process` of a node.
     static long extended(int random) {
         return EXTENDED << Integer.SIZE | Integer.toUnsignedLong(random);
     }

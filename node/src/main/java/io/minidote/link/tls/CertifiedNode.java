@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 /// `urn:minidote:node:` continues with `NAME` for a hub, and with `NAME:edge` or `NAME:edge:SITE`
 /// for an edge. A certificate without such a name is valid for any node.
 ///
-/// Old releases take all that follows the prefix for the name. No node can have a name with a
-/// colon, so they refuse the key of an edge.
+/// No node can have a name with a colon, so the key of an edge is never valid for a hub.
 public record CertifiedNode(String name, Role role) {
 
     private static final String PREFIX = "urn:minidote:node:";

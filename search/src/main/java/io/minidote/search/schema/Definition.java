@@ -69,7 +69,8 @@ public final class Definition {
                         new TreeSet<>(stopWords),
                         attributes.stream().map(Attribute::canonical).toList());
         hash = Bytes.of(canonical.toString()).hash(0);
-        // Shards of earlier releases compare the hash, so it has the stop words as they were given.
+        // Shards of the previous release compare the hash, so it has the stop words as they were
+        // given.
         stopWords = stopWords.stream().map(Words::fold).collect(Collectors.toUnmodifiableSet());
     }
 

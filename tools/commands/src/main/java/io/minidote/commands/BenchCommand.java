@@ -218,7 +218,7 @@ public final class BenchCommand implements PluginCommand {
     public Integer call() throws IOException {
         var rounds = pairs != null ? pairs : quick ? 1 : isShort ? 3 : 5;
         checkCount("--pairs", rounds);
-        // Earlier releases have a part of the everyday workloads under this name.
+        // The previous release accepts this name, too.
         var names =
                 only.stream().map(name -> name.equals("closed-loop") ? "everyday" : name).toList();
         for (var name : names) {

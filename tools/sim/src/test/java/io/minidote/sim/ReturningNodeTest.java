@@ -41,7 +41,7 @@ class ReturningNodeTest {
     /// Seven greetings.
     private static final long FREEZE = 7 * SECOND / 10;
 
-    /// Members of earlier releases tell a forgotten replica nothing about its removal.
+    /// The answer that tells a forgotten replica about its removal.
     private static final Predicate<Action> ANSWER =
             action ->
                     action instanceof Action.Send send

@@ -51,7 +51,7 @@ record StoredSession(String id, RecursiveResetMap map) {
     private static final String ATTRIBUTE = "attribute:";
     private static final String SEAL = "seal:";
 
-    /// Stands for the timeout 0, which is none. Release 0.7 reads a stored 0 as an immediate one.
+    /// Stands for the timeout 0, which is none. The previous release stores the same.
     private static final long ZERO_TIMEOUT = -1;
 
     /// A key outlives its session by this time, so that a request which began in time can save.

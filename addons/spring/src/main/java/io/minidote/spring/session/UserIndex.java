@@ -11,8 +11,7 @@ import org.springframework.expression.EvaluationException;
 import org.springframework.session.PrincipalNameIndexResolver;
 
 /// The ids of the sessions of each user. Each instance derives this index from the sessions, so it
-/// can't differ from them after a merge, and includes those of earlier releases. It begins with the
-/// first search.
+/// can't differ from them after a merge, and needs no stored form. It begins with the first search.
 final class UserIndex {
 
     /// @param source a hash of the attributes that name the user

@@ -106,7 +106,8 @@ public final class SigningKeys {
         return known.ring();
     }
 
-    /// Only a cluster that has run release 0.7 has unsigned JSON, or one that has got its keys.
+    /// Only a cluster that has run below [#FIRST_SIGNED_LEVEL] has unsigned JSON, or one that has
+    /// got its keys.
     boolean acceptsUnsigned(KeyRing ring) {
         return ring.hasEnd(KeyRing.UNSIGNED)
                 ? ring.lasts(KeyRing.UNSIGNED, now())

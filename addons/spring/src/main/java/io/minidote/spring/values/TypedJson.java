@@ -17,7 +17,7 @@ import org.springframework.objenesis.SpringObjenesis;
 /// JSON with the names of the classes: the rules that both generations of Jackson share.
 ///
 /// It has two styles. That of the fields ignores getters, setters and annotations. That of the
-/// properties uses them, and is the JSON of release 0.7.
+/// properties uses them, and is that of stored values without a signature.
 abstract class TypedJson implements Codec<Object> {
 
     /// Gives a value the declared type `Object`, so that Jackson writes the name of its class.

@@ -6,5 +6,5 @@
 /// regular expressions run without backtracking.
 ///
 /// Start reading at [io.minidote.crdt.json.path.JsonPath] and
-/// [io.minidote.document.DocumentEditor].
+/// [io.minidote.crdt.json.path.DocumentEditor].
 package io.minidote.crdt.json.path;

@@ -69,7 +69,7 @@ public final class BackupReads {
     private static final int HEADER_BYTES = 512;
 
     /// The limit of a member that has not announced its own.
-    private static final int EARLIER_TRANSACTION = ExchangeLimits.DEFAULT.earlierTransactionBytes();
+    private static final int UNANNOUNCED = ExchangeLimits.DEFAULT.unannouncedBytes();
 
     /// The number of keys that are read at a time.
     private static final int STEP = 64;
@@ -153,9 +153,9 @@ public final class BackupReads {
         var request = Math.min(limits.query(), (limits.arguments() - 4L) * argument);
         int transaction =
                 Upgrade.of(view.membership(), view::read)
-                        .smallest(EARLIER_TRANSACTION)
+                        .smallest(UNANNOUNCED)
                         .map(Map.Entry::getValue)
-                        .orElse(EARLIER_TRANSACTION);
+                        .orElse(UNANNOUNCED);
         return Answer.many(
                 Answer.number(argument),
                 Answer.number(Math.min(request, transaction) - HEADER_BYTES),

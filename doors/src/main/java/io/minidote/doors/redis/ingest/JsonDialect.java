@@ -22,8 +22,7 @@ public enum JsonDialect {
     public static final String NAME_IT =
             "repeat the import with --flush and --json-dialect redis or valkey";
 
-    /// No UTF-8 has these bytes, so a node of an earlier release refuses a path that begins with
-    /// one.
+    /// No UTF-8 has these bytes, so no path of a client begins with one.
     static final byte VALKEY_MARK = (byte) 0xFF;
 
     static final byte UNKNOWN_MARK = (byte) 0xFE;

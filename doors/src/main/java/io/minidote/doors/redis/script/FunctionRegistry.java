@@ -35,7 +35,7 @@ final class FunctionRegistry {
 
     private Optional<String> flaw = Optional.empty();
 
-    /// The first error that releases up to 0.6 have overlooked. Their libraries must still load.
+    /// The first error that only refuses a new library. A stored one must still load.
     Optional<String> flaw() {
         return flaw;
     }

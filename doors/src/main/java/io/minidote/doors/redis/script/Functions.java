@@ -140,8 +140,8 @@ public final class Functions {
         return Answer.OK;
     }
 
-    /// @param isNew false for the library of a dump or an import, which an earlier release may have
-    ///   accepted with a flaw
+    /// @param isNew false for the library of a dump or an import, which may have been stored with a
+    ///   flaw
     private static Answer load(
             Writing writing, Request request, Bytes code, boolean replace, boolean isNew) {
         Library library;

@@ -1,6 +1,5 @@
 package io.minidote.sim.checker;
 
-import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.transaction.Transaction;
@@ -14,8 +13,7 @@ import java.util.TreeMap;
 ///
 /// Looked at: each read of such a client. It must show the events that the client has seen before,
 /// as far as a completed wait has covered them. Excused are waits for a member that is being
-/// forgotten, and clocks that were estimated for an earlier release: that needs a link which keeps
-/// the order of messages.
+/// forgotten.
 
 final class P15Failover extends Checker {
     private final Map<String, VectorClock> seen = new HashMap<>();
@@ -28,9 +26,6 @@ final class P15Failover extends Checker {
     /// The newest replica of each name; its join forgets the earlier ones.
     private final Map<String, ReplicaId> newest = new HashMap<>();
 
-    /// The running replicas that have sent a probe in place of a question for a clock.
-    private final Set<ReplicaId> estimating = new HashSet<>();
-
     P15Failover() {
         super("P15 failover");
     }
@@ -40,20 +35,12 @@ final class P15Failover extends Checker {
 
         switch (event) {
             case Event.Waited(var wait, var from, var to, var shown)
-                    when !excused(
-                            !remains(from)
-                                    || !remains(to)
-                                    || !wait.equals("drain") && estimating.contains(to)) ->
+                    when !excused(!remains(from) || !remains(to)) ->
                     owed.computeIfAbsent(to, _ -> new TreeMap<>())
                             .merge(wait, shown, VectorClock::join);
             case Event.ReadWithoutClock(var at, var client, var view) ->
                     read(at, client, view.clock());
-            case Event.Sent(var at, var envelope)
-                    when envelope.message() instanceof PeerMessage.Probe(var number)
-                            && number < 0 ->
-                    estimating.add(at);
 
-            case Event.Stopped(var at) -> estimating.remove(at);
             case Event.RolledBack(var at) -> {
                 forgotten.add(at);
                 owed.remove(at);

@@ -198,7 +198,7 @@ final class Fleet {
                 usual.freshCluster(),
                 new ExchangeLimits(
                         limits.transactionBytes(),
-                        limits.earlierTransactionBytes(),
+                        limits.unannouncedBytes(),
                         limits.waitingBytes(),
                         limits.windowBytes(),
                         limits.tailBytes(),
