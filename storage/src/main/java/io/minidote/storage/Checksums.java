@@ -1,10 +1,14 @@
 package io.minidote.storage;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /// The CRC32C checksums of data on disk.
 public final class Checksums {
+
+    /// That of CRC32C, with its lowest term in the highest bit.
+    private static final int POLYNOMIAL = 0x82F63B78;
 
     private Checksums() {}
 
@@ -30,6 +34,21 @@ public final class Checksums {
             crc.update((int) (number >>> shift));
         }
         return crc;
+    }
+
+    /// The position of a byte whose change alone would give `bytes` the checksum `wanted`.
+    static OptionalInt changedByte(ByteBuffer bytes, int wanted) {
+        // The difference is the checksum of the error. Each round takes one byte back.
+        var error = wanted ^ of(bytes.duplicate());
+        for (var at = bytes.remaining() - 1; at >= 0; at--) {
+            for (var bit = 0; bit < 8; bit++) {
+                error = error < 0 ? (error ^ POLYNOMIAL) << 1 | 1 : error << 1;
+            }
+            if (error >>> 8 == 0) {
+                return OptionalInt.of(at);
+            }
+        }
+        return OptionalInt.empty();
     }
 
     static String differ(String what, int stored, int computed) {

@@ -68,6 +68,28 @@ final class FrameGroupReader {
         };
     }
 
+    /// Whether the broken group at `offset` has a fault that no crash causes.
+    boolean hasChangedByte(int offset) throws IOException {
+        var limit = header.size();
+        var start = FrameGroup.HEADER + FrameGroup.ALIGNMENT;
+        if (limit - offset < start) {
+            return false;
+        }
+        load(offset, start, limit);
+        if (!(FrameGroup.decode(
+                        window, offset - windowAt, offset, limit, header.salt(), header.number())
+                instanceof FrameGroup.Header.Valid(var group))) {
+            return ChangedByte.isInHeader(loaded(offset, offset + start), offset);
+        }
+        return group.end() <= limit
+                && ChangedByte.isInFrames(loaded(offset + FrameGroup.HEADER, group.end()), group);
+    }
+
+    private ByteBuffer loaded(int from, int to) throws IOException {
+        load(from, to - from, header.size());
+        return ByteBuffer.wrap(window).slice(from - windowAt, to - from);
+    }
+
     /// The bytes behind the end of the log.
     ///
     /// @param vouched the furthest position that a group in them knew to be synced, or 0

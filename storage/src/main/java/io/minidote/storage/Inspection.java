@@ -105,6 +105,15 @@ public final class Inspection {
                         new FrameGroupReader(file, header, WINDOW).remains(behind(found, offset));
                 reader = new FrameGroupReader(file, header, WINDOW);
                 found = reader.at(offset, header.size());
+                if (!inUse
+                        && found instanceof FrameGroupReader.Found.Broken(var why)
+                        && remains.vouched() <= offset
+                        && until.isEmpty()
+                        && reader.hasChangedByte(offset)) {
+                    damaged = true;
+                    line("  @%d DAMAGED: %s; no crash tears a write like that", offset, why);
+                    return;
+                }
                 if (!isFrames(found)) {
                     end(found, offset, remains, header, until.isEmpty());
                     return;

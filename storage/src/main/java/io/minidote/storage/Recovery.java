@@ -260,6 +260,10 @@ final class Recovery {
                 || mark.index() != index) {
             var remains = reader.remains(segment.end);
             refuseDamage(segment, found, remains);
+            if (found instanceof FrameGroupReader.Found.Broken(var why)
+                    && reader.hasChangedByte(segment.end)) {
+                throw segment.damagedAt(segment.end, "%s; no crash tears a write like that", why);
+            }
             return new Tail(FrameGroup.Kind.FRAMES, vouched, remains.lastByte());
         }
         var behind = segment.end + FrameGroup.HEADER;

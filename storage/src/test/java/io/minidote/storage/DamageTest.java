@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What was once whole on disk and is not any more is found, wherever it is; what a crash may have
 /// torn is not taken for it.
@@ -65,6 +67,46 @@ class DamageTest {
         var synced = dataEnd(name);
         log.append(List.of(frame(A, 2, 1, "not acknowledged")));
         everyFlippedByteIsFound(name, synced);
+    }
+
+    /// A power loss may take the mark behind it, and a weak `log.sync` has written none yet.
+    @Test
+    void aChangedByteOfTheLastGroupIsFoundWithoutAMark() throws IOException {
+        var log = open();
+        log.append(List.of(frame(A, 1, 1, "in three sectors ".repeat(70))));
+        var name = disk.list().getFirst();
+        var end = dataEnd(name);
+        everyFlippedByteIsFound(name, end);
+
+        overwrite(name, end / 2, new byte[] {0});
+        assertThatThrownBy(this::open).isInstanceOf(CorruptFile.class);
+        var inspection = new Inspection(disk, new StringBuilder(), false);
+        inspection.log(_ -> "");
+        assertThat(inspection.damaged()).isTrue();
+    }
+
+    /// The old bytes are zeros, and a mark in place of the header.
+    @ParameterizedTest
+    @ValueSource(ints = {4, 353, 361, 377, 401})
+    void noOldBeginningOrEndOfASectorIsTakenForDamage(int before) throws IOException {
+        var log = open();
+        var kept = frame(A, 1, 1, "k".repeat(before));
+        append(log, kept);
+        var name = disk.list().getFirst();
+        var old = Files.readAllBytes(folder.resolve(name));
+        log.append(List.of(frame(A, 2, 1, "torn ".repeat(120))));
+        var whole = Files.readAllBytes(folder.resolve(name));
+        for (var tear = 0; tear < 3 * 512; tear++) {
+            for (var edge : List.of(tear / 512 * 512, tear / 512 * 512 + 512)) {
+                var torn = whole.clone();
+                var from = Math.min(tear, edge);
+                System.arraycopy(old, from, torn, from, Math.abs(edge - tear));
+                Files.write(folder.resolve(name), torn);
+                var frames = new ArrayList<Frame>();
+                var _ = OperationLog.salvage(disk, A, 1, frames::add);
+                assertThat(frames).startsWith(kept).hasSize(Arrays.equals(torn, whole) ? 2 : 1);
+            }
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.minidote.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Arrays;
 import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.Dot;
@@ -286,7 +287,8 @@ class OperationLogTest extends LogScenario {
         log.sync();
         log.append(List.of(frame(A, 5, 1, "torn")));
         var last = Files.readAllBytes(folder.resolve(SegmentHeader.fileName(2)));
-        last[new String(last, StandardCharsets.ISO_8859_1).indexOf("torn")]++;
+        var tear = new String(last, StandardCharsets.ISO_8859_1).indexOf("torn");
+        Arrays.fill(last, tear, last.length, (byte) 0);
         Files.write(folder.resolve(SegmentHeader.fileName(2)), last);
         assertThat(salvage(A, 1)).hasSize(3);
         assertThat(salvage(A, 2))
