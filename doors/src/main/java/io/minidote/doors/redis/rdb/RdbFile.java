@@ -137,13 +137,13 @@ public final class RdbFile {
         var encoding = (int) id & 0x3ff;
         if (module.equals(RdbIndexes.MODULE) && RdbIndexes.knows(encoding)) {
             new RdbIndexes(in, encoding).read(items);
-        } else {
+        } else if (!module.equals(RdbIndexes.MODULE) && !module.equals(RdbIndexes.OF_VALKEY)) {
             RdbValue.skipModuleData(in);
-            in.omit(
-                    module.equals(RdbIndexes.MODULE)
-                            ? "search indexes in the format %d of ft_index0; repeat their FT.CREATE"
-                                    .formatted(encoding)
-                            : "data that the module %s keeps beside the values".formatted(module));
+            in.omit("data that the module %s keeps beside the values".formatted(module));
+        } else if (RdbValue.skipModuleData(in) > RdbIndexes.VALUES_WITHOUT_INDEXES) {
+            var why = "%s has stored them in its format %d; repeat their FT.CREATE";
+            items.accept(
+                    Item.skipped(0, Bytes.of("search indexes"), why.formatted(module, encoding)));
         }
     }
 

@@ -13,6 +13,12 @@ final class RdbIndexes {
 
     static final String MODULE = "ft_index0";
 
+    /// The module type of valkey-search, whose data can't be read.
+    static final String OF_VALKEY = "Vk-Search";
+
+    /// The place in the file, and the number of indexes.
+    static final int VALUES_WITHOUT_INDEXES = 2;
+
     // The versions of RediSearch 2.8 and 2.10, and of Redis 8.0, 8.2 and 8.8.
     private static final int OLDEST = 23;
     private static final int WITH_INDEX_ALL = 24;

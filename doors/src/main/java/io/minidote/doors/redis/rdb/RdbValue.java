@@ -249,8 +249,11 @@ public final class RdbValue {
         return name.toString();
     }
 
-    static void skipModuleData(RdbInput in) throws IOException {
+    /// @return the number of its values
+    static long skipModuleData(RdbInput in) throws IOException {
+        var values = 0L;
         for (var code = in.octet(); code != 0; code = in.octet()) {
+            values++;
             switch (code) {
                 case 1, 2 -> in.number();
                 case 3 -> in.skip(Float.BYTES);
@@ -259,6 +262,7 @@ public final class RdbValue {
                 default -> throw in.bad("the data of a module is damaged");
             }
         }
+        return values;
     }
 
     // --- words and pieces

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,38 @@ class RdbIndexesTest {
                 .contains("FILTER @n>1")
                 .endsWith("v VECTOR FLAT 6 TYPE FLOAT64 DIM 2 DISTANCE_METRIC IP");
         assertThatThrownBy(() -> read(25, data)).isInstanceOf(BadInput.class);
+    }
+
+    @Test
+    void indexesInAnUnknownFormatCountAsSkipped() throws IOException {
+        assertThat(itemsOfModule("Vk-Search", 1, 5))
+                .singleElement()
+                .asString()
+                .contains("FT.CREATE");
+        assertThat(itemsOfModule("ft_index0", 99, 5))
+                .singleElement()
+                .asString()
+                .contains("FT.CREATE");
+        assertThat(itemsOfModule("ft_index0", 99, 2)).as("no index").isEmpty();
+        assertThat(itemsOfModule("scdtype00", 1, 5)).isEmpty();
+    }
+
+    /// Reads a file in which a module has stored some numbers beside the keys.
+    private static List<String> itemsOfModule(String name, int version, int numbers)
+            throws IOException {
+        var letters = Base64.getUrlDecoder().decode(name + "AAA");
+        var out = ByteBuffer.allocate(100).put(Bytes.of("REDIS0011").toArray());
+        out.put((byte) 0xF7).put((byte) 0x81).putLong(ByteBuffer.wrap(letters).getLong() | version);
+        for (var i = 0; i < numbers; i++) {
+            out.put((byte) 2).put((byte) 0);
+        }
+        out.put((byte) 0).put((byte) 0xFF).putLong(0);
+        var items = new ArrayList<String>();
+        new RdbFile(
+                        new RdbInput(new ByteArrayInputStream(out.array()), out.position()),
+                        new RdbValue.Sizes(1 << 20, 100))
+                .read(item -> items.add(item.words().getFirst().text()));
+        return items;
     }
 
     /// @param data integers, decimals and strings; `~` stands for a zero byte
