@@ -11,6 +11,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.users.LoginBarrier;
+import io.minidote.local.ClusterCertificate;
 import io.minidote.local.FreePorts;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
@@ -21,6 +22,7 @@ import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -109,7 +111,24 @@ class EarlyLoginTest {
 
     @Test
     void noStrangerJoinsANodeWhoseUsersHavePasswords() throws IOException {
-        try (var member = Server.open(settings(0, Map.of()))) {
+        refusesAStranger(settings(0, Map.of()));
+    }
+
+    @Test
+    void noStrangerJoinsANodeWhoseClientsNeedCertificates() throws Exception {
+        var tls = Files.createDirectory(folder.resolve("tls"));
+        ClusterCertificate.make(tls);
+        var demanding =
+                Map.of(
+                        "data.dir", folder.resolve("without-users").toString(),
+                        "redis.tls.certificate", tls.resolve("node.pem").toString(),
+                        "redis.tls.key", tls.resolve("node.key").toString(),
+                        "redis.tls.ca", tls.resolve("ca.pem").toString());
+        refusesAStranger(settings(0, demanding));
+    }
+
+    private void refusesAStranger(Configuration settings) throws IOException {
+        try (var member = Server.open(settings)) {
             ShardsInTest.eventually(() -> assertThat(member.node().hasLoaded()).isTrue());
             var join = Map.of("join", "127.0.0.1:" + peerPorts.getFirst());
             try (var stranger = Server.open(settings(1, join))) {
@@ -228,7 +247,7 @@ class EarlyLoginTest {
         var settings = new TreeMap<>(further);
         settings.putAll(Map.of("redis.port", "0", "http.port", "0", "node.name", "n" + node));
         settings.put("peer.port", peerPorts.get(node).toString());
-        settings.put("data.dir", folder.resolve("n" + node).toString());
+        settings.putIfAbsent("data.dir", folder.resolve("n" + node).toString());
         return NodeInTest.configuration(folder, settings);
     }
 

@@ -73,8 +73,9 @@ record Call(
         return new Call(method, path, values, rest, headers, body, address, user);
     }
 
-    Call as(Optional<LoggedInUser> identity) {
-        return new Call(method, path, variables, query, headers, body, address, identity);
+    Call as(LoggedInUser identity) {
+        return new Call(
+                method, path, variables, query, headers, body, address, Optional.of(identity));
     }
 
     void demandReadable() {

@@ -45,10 +45,9 @@ final class Gate {
     private static final String BASIC = "Basic ";
 
     private final ReplicaAccess replica;
-    private final Optional<Users> users;
+    private final Users users;
 
-    /// @param users empty if a program has opened the door without users
-    Gate(ReplicaAccess replica, Optional<Users> users) {
+    Gate(ReplicaAccess replica, Users users) {
         this.replica = replica;
         this.users = users;
     }
@@ -67,10 +66,7 @@ final class Gate {
     /// @param isAboutData whether the request has been admitted to use data. A starting node
     ///   accepts only others
     /// @throws Problem if the password is wrong or missing, or if a starting node can't tell yet
-    Optional<LoggedInUser> login(Call call, HttpAdmission admission, boolean isAboutData) {
-        if (users.isEmpty()) {
-            return Optional.empty();
-        }
+    LoggedInUser login(Call call, HttpAdmission admission, boolean isAboutData) {
         var hasLoaded = replica.hasLoaded();
         var credentials = credentials(call);
         if (credentials.isPresent()) {
@@ -82,37 +78,34 @@ final class Gate {
                     ? new Problem(ProblemType.LOADING, progress)
                     : notLoaded();
         }
-        return Optional.of(user);
+        return user;
     }
 
     private LoggedInUser login(Call call, Optional<Credentials> credentials, boolean hasLoaded) {
         var data = UserData.of(replica.view());
         if (credentials.isEmpty()) {
-            if (users.get().areOpen(data)) {
-                return users.get().identity(Users.DEFAULT);
+            if (users.areOpen(data)) {
+                return users.identity(Users.DEFAULT);
             }
             throw new Problem(ProblemType.UNKNOWN_USER, "this node asks for a user and a password");
         }
         var name = credentials.get().user();
-        if (!hasLoaded && users.get().find(data, name).isEmpty()) {
+        if (!hasLoaded && users.find(data, name).isEmpty()) {
             throw notLoaded();
         }
         var isRight = new CompletableFuture<Boolean>();
-        users.get()
-                .login(data, name, credentials.get().password(), call.address(), isRight::complete);
+        users.login(data, name, credentials.get().password(), call.address(), isRight::complete);
         if (!isRight.join()) {
             throw hasLoaded
                     ? new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong")
                     : notLoaded();
         }
-        return users.get().identity(name);
+        return users.identity(name);
     }
 
     /// Whether the credentials of a request would now be checked with users that may be old.
     boolean isProvisional(Call call) {
-        return users.isPresent()
-                && credentials(call).isPresent()
-                && new LoginBarrier(replica).isBehind();
+        return credentials(call).isPresent() && new LoginBarrier(replica).isBehind();
     }
 
     /// Checks a provisional login again behind the barrier, unless its request is about the start.
@@ -203,14 +196,12 @@ final class Gate {
 
     /// Whether the user of a request passes a test, according to a view. Nothing is logged.
     boolean allows(Call call, View view, Predicate<User> test) {
-        return users.isEmpty() || user(call, view).filter(test).isPresent();
+        return user(call, view).filter(test).isPresent();
     }
 
     /// The keys whose names the user sees in lists.
     Predicate<Bytes> readableKeys(Call call, View view) {
-        return users.isEmpty()
-                ? _ -> true
-                : user(call, view).map(User::readableKeys).orElse(_ -> false);
+        return user(call, view).map(User::readableKeys).orElse(_ -> false);
     }
 
     private static Optional<User> user(Call call, View view) {
@@ -232,9 +223,6 @@ final class Gate {
     }
 
     private Optional<Problem> denial(Call call, UserData data, Access access) {
-        if (users.isEmpty()) {
-            return Optional.empty();
-        }
         var user = call.user().flatMap(identity -> identity.in(data));
         if (user.isEmpty()) {
             return Optional.of(new Problem(ProblemType.UNKNOWN_USER, "the user was deleted"));
@@ -246,8 +234,7 @@ final class Gate {
                 .denies(access)
                 .map(denied -> {
                     var reason = denied.reason().name().toLowerCase(Locale.ROOT);
-                    users.get()
-                            .denials()
+                    users.denials()
                             .add(
                                     reason,
                                     "toplevel",

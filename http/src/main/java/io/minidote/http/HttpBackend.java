@@ -27,41 +27,19 @@ public interface HttpBackend {
         return Optional.empty();
     }
 
-    /// The users and their rights; empty if there are no restrictions.
-    Optional<Users> users();
+    /// The users and their rights.
+    Users users();
 
     /// The earliest end in each file of certificates of the doors, by its setting.
     default Map<String, Instant> certificateEnds() {
         return Map.of();
     }
 
+    /// Ends the components that only the door has used.
+    default void release() {}
+
     /// See [MemoryBudget#roomForRequest].
     default long roomForRequest(long needed, long taken) {
         return ProcessMemory.BUDGET.roomForRequest(needed, taken);
-    }
-
-    /// A node without a Redis door, as in a program that embeds it.
-    static HttpBackend of(Node node) {
-        return new HttpBackend() {
-            @Override
-            public ReplicaAccess replica() {
-                return node;
-            }
-
-            @Override
-            public Optional<Node> node() {
-                return Optional.of(node);
-            }
-
-            @Override
-            public Optional<DoorStatistics> redis() {
-                return Optional.empty();
-            }
-
-            @Override
-            public Optional<Users> users() {
-                return Optional.empty();
-            }
-        };
     }
 }

@@ -42,6 +42,7 @@ public final class HttpDoor implements AutoCloseable {
     final Dispatcher dispatcher;
     final ReplicaAccess replica;
 
+    private final HttpBackend backend;
     private final EventLoopGroup loops;
     private final Channel listening;
     private final Runnable detach;
@@ -49,6 +50,7 @@ public final class HttpDoor implements AutoCloseable {
 
     private HttpDoor(HttpDoorOptions options, HttpBackend backend) throws IOException {
         this.options = options;
+        this.backend = backend;
         replica = backend.replica();
 
         var limit = options.limits().output();
@@ -107,9 +109,11 @@ public final class HttpDoor implements AutoCloseable {
         return new HttpDoor(options, backend);
     }
 
-    /// The same for a node that a program embeds.
+    /// The same for a node that a program embeds. The users of its cluster apply, and so do the
+    /// password, the certificate and `unprotected-ports` of its settings.
     public static HttpDoor open(HttpDoorOptions options, Node node) throws IOException {
-        return open(options, HttpBackend.of(node));
+        NettyVersion.demand();
+        return EmbeddedBackend.open(options, node);
     }
 
     public InetSocketAddress address() {
@@ -173,5 +177,6 @@ public final class HttpDoor implements AutoCloseable {
             }
         });
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        backend.release();
     }
 }

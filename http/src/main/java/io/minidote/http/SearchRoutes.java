@@ -10,7 +10,6 @@ import io.minidote.json.JsonText;
 import io.minidote.search.SearchQuery;
 import io.minidote.search.index.IndexStatus;
 import io.minidote.search.index.Indexes;
-import io.minidote.search.index.Visibility;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
 import io.minidote.search.redis.SearchRights;
@@ -220,9 +219,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
                     service.edit(
                             edit,
                             caller(call, command),
-                            prefix ->
-                                    backend.users().isEmpty()
-                                            || SearchRights.mayWrite(user, command, prefix));
+                            prefix -> SearchRights.mayWrite(user, command, prefix));
         } catch (SearchException refused) {
             if (refused.reason() != edit.reasonOfRepetition() || !isDone.getAsBoolean()) {
                 throw refused;
@@ -279,9 +276,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
                                 kind,
                                 name(call),
                                 words,
-                                backend.users().isEmpty()
-                                        ? Visibility.ALL
-                                        : SearchRights.visibility(user(call, view), kind.command()),
+                                SearchRights.visibility(user(call, view), kind.command()),
                                 caller(call, kind.command()),
                                 ShardRouting.otherShards());
         try (var opened = service.open(List.of(lookup.apply(replica.access().view())))) {

@@ -2,6 +2,7 @@ package io.minidote.ports;
 
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.sockets.NettyVersion;
+import io.minidote.http.DoorSecurity;
 import io.minidote.http.HttpDoor;
 import io.minidote.http.HttpDoorOptions;
 import io.minidote.node.Configuration;
@@ -49,7 +50,7 @@ public final class EmbeddedPorts implements AutoCloseable {
             redis.close();
             throw failed;
         }
-        security.renew(redis);
+        security.renew(redis.users());
         node.reportCertificates(security::certificateEnds);
         redis().flatMap(address -> RedisPort.advertised(configuration, address))
                 .ifPresent(node.readiness()::offer);

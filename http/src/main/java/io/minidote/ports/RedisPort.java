@@ -6,7 +6,7 @@ import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
 import io.minidote.doors.redis.protocol.Limits;
-import io.minidote.doors.users.UserData;
+import io.minidote.http.DoorSecurity;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
@@ -60,7 +60,7 @@ public record RedisPort(
 
     private RedisDoor tuned(RedisDoor door) {
         TUNED.forEach(setting -> door.set(setting.key(), configuration.text(setting)));
-        node.reportLogins(() -> !door.users().areOpen(UserData.of(node.view())));
+        security.guardPeers(node, door.users());
         return door;
     }
 

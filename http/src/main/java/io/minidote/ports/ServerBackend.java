@@ -3,6 +3,7 @@ package io.minidote.ports;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
+import io.minidote.http.DoorSecurity;
 import io.minidote.http.HttpBackend;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;
@@ -40,7 +41,7 @@ public record ServerBackend(Node database, RedisDoor door, DoorSecurity security
     }
 
     @Override
-    public Optional<Users> users() {
-        return Optional.of(door.users());
+    public Users users() {
+        return door.users();
     }
 }

@@ -91,8 +91,8 @@ final class NodeWithRedis implements HttpBackend, AutoCloseable {
     }
 
     @Override
-    public Optional<Users> users() {
-        return Optional.of(door.users());
+    public Users users() {
+        return door.users();
     }
 
     private List<MetricSnapshot> own() {

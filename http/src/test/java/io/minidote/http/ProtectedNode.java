@@ -62,7 +62,7 @@ record ProtectedNode(Node inner, RedisDoor door) implements HttpBackend {
     }
 
     @Override
-    public Optional<Users> users() {
-        return Optional.of(door.users());
+    public Users users() {
+        return door.users();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
+import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.link.MemoryNetwork;
@@ -36,7 +37,7 @@ class RequestMemoryTest {
     private static final long ROOM = 2 << 20;
     private static final int VALUE = 100_000;
 
-    private record SmallHeap(Node replica) implements HttpBackend {
+    private record SmallHeap(Node replica, Users users) implements HttpBackend {
         @Override
         public Optional<Node> node() {
             return Optional.of(replica);
@@ -44,11 +45,6 @@ class RequestMemoryTest {
 
         @Override
         public Optional<DoorStatistics> redis() {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<Users> users() {
             return Optional.empty();
         }
 
@@ -69,7 +65,9 @@ class RequestMemoryTest {
                         Configuration.defaults().with(Setting.LIMIT_VALUE, (long) VALUE),
                         new MemoryNetwork());
         node.served().join();
-        door = HttpDoor.open(HttpDoorOptions.at(0), new SmallHeap(node));
+        door =
+                HttpDoor.open(
+                        HttpDoorOptions.at(0), new SmallHeap(node, RedisDoor.users(List.of())));
         client = HttpClient.newHttpClient();
     }
 

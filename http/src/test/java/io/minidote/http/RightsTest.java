@@ -45,7 +45,7 @@ class RightsTest {
     }
 
     private static void makeUser(String name, String... rules) throws Exception {
-        var users = server.users().orElseThrow();
+        var users = server.users();
         var prepared = new CompletableFuture<Users.Rules>();
         users.prepare(
                 server.inner().view(),

@@ -6,6 +6,7 @@ import io.minidote.client.ShardLogin;
 import io.minidote.clock.ReplicaId;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.sockets.Transport;
+import io.minidote.http.DoorSecurity;
 import io.minidote.http.HttpBackend;
 import io.minidote.http.HttpDoor;
 import io.minidote.http.HttpDoorOptions;
@@ -16,7 +17,6 @@ import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import io.minidote.node.WrongConfiguration;
 import io.minidote.node.report.Build;
-import io.minidote.ports.DoorSecurity;
 import io.minidote.ports.RedisPort;
 import io.minidote.ports.ServerAdministration;
 import io.minidote.ports.ServerBackend;
@@ -94,7 +94,7 @@ public final class Server implements AutoCloseable {
             var unjoinable = start(node, configuration);
             startSearch(node, door, login);
             var server = new Server(node, door, http, unjoinable, security);
-            security.renew(door);
+            security.renew(door.users());
             RedisPort.advertised(configuration, door.address()).ifPresent(node.readiness()::offer);
             node.shard()
                     .ifPresent(shard -> {

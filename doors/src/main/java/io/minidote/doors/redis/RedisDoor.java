@@ -176,6 +176,11 @@ public final class RedisDoor implements AutoCloseable {
         return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table), listens);
     }
 
+    /// The users for a node without such a door, whose rules may also name `more` commands.
+    public static Users users(List<Command> more) {
+        return new Users(table(more).known());
+    }
+
     private static CommandTable table(List<Command> more) {
         return new CommandTable(Stream.concat(Commands.ALL.stream(), more.stream()).toList());
     }

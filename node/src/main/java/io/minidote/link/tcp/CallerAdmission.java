@@ -70,7 +70,7 @@ final class CallerAdmission implements Inbound.Host {
                 && !standing.members().contains(name)
                 && self.options().peers().stream().noneMatch(peer -> peer.name().equals(name))) {
             throw refusal(
-                    "%s asks its clients for a login, but has no password that %s could prove: give all nodes the same peer.password-file, or peer.tls.*",
+                    "%s asks its clients for a login or a certificate, but has no password that %s could prove: give all nodes the same peer.password-file, or peer.tls.*",
                     self.name(), name);
         }
     }

@@ -1,11 +1,13 @@
-package io.minidote.ports;
+package io.minidote.http;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.DoorTls;
+import io.minidote.doors.users.UserData;
+import io.minidote.doors.users.Users;
 import io.minidote.link.UnusableTls;
 import io.minidote.link.tls.Tls;
 import io.minidote.node.Configuration;
+import io.minidote.node.Node;
 import io.minidote.node.PasswordLine;
 import io.minidote.node.Setting;
 import io.minidote.node.WrongConfiguration;
@@ -84,7 +86,7 @@ public final class DoorSecurity implements AutoCloseable {
         }
     }
 
-    Optional<Bytes> password() {
+    public Optional<Bytes> password() {
         return password;
     }
 
@@ -96,33 +98,39 @@ public final class DoorSecurity implements AutoCloseable {
         return tls.map(Tls::certificateEnds).orElse(Map.of());
     }
 
-    /// Updates an open door after a change of the files.
-    public void renew(RedisDoor door) {
+    /// Keeps unknown peers away from a node while its clients need a login or a certificate.
+    public void guardPeers(Node node, Users users) {
+        var needsCertificate = configuration.get(Setting.REDIS_TLS_CA).isPresent();
+        node.reportLogins(() -> needsCertificate || !users.areOpen(UserData.of(node.view())));
+    }
+
+    /// Updates the open doors after a change of the files.
+    public void renew(Users users) {
         if (tls.isPresent() || configuration.get(Setting.REDIS_PASSWORD_FILE).isPresent()) {
-            Thread.ofPlatform().daemon().name("renew-credentials").start(() -> follow(door));
+            Thread.ofPlatform().daemon().name("renew-credentials").start(() -> follow(users));
         }
     }
 
-    private void follow(RedisDoor door) {
+    private void follow(Users users) {
         try {
             while (!closed.await(RENEW_SECONDS, TimeUnit.SECONDS)) {
                 tls.ifPresent(Tls::renew);
                 configuration
                         .get(Setting.REDIS_PASSWORD_FILE)
-                        .ifPresent(file -> renewPassword(door, file));
+                        .ifPresent(file -> renewPassword(users, file));
             }
         } catch (InterruptedException closing) {
             LOG.debug("the files are not read any more");
         }
     }
 
-    private void renewPassword(RedisDoor door, Path file) {
+    private void renewPassword(Users users, Path file) {
         try {
             var now = Optional.of(Bytes.of(PasswordLine.read(file)));
             trouble = "";
             if (!now.equals(password)) {
                 password = now;
-                door.users().password(now);
+                users.password(now);
                 LOG.info("the password changed with redis.password-file");
             }
         } catch (IOException unreadable) {
