@@ -43,6 +43,12 @@ module io.minidote.crdt {
             io.minidote.http,
             io.minidote.node,
             io.minidote.search;
+    exports io.minidote.crdt.lanes to
+            io.minidote.benchmark,
+            io.minidote.core,
+            io.minidote.doors,
+            io.minidote.node,
+            io.minidote.sim;
     exports io.minidote.crdt.pieces to
             io.minidote.core,
             io.minidote.doors,

@@ -7,7 +7,7 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.node.Node;
 import io.minidote.shard.Slots;
 import java.io.IOException;

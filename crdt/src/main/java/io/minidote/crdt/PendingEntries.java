@@ -14,6 +14,7 @@ import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.StreamGroup.Delivery;
 import io.minidote.crdt.StreamGroup.Pending;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;

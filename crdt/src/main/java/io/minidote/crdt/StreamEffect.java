@@ -4,6 +4,8 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StreamOperation.Claimed;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.List;
 
 /// The effects on an [EntryStream], which every replica applies. Lists of ids are in ascending

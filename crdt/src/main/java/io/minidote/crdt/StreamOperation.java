@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -10,6 +10,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.StreamOperation.Claim;
 import io.minidote.crdt.StreamOperation.Claimed;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

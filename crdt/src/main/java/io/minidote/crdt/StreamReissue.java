@@ -5,6 +5,8 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Rivals;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

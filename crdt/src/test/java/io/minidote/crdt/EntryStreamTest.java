@@ -12,6 +12,8 @@ import io.minidote.crdt.History.Event;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.draft.Draft;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

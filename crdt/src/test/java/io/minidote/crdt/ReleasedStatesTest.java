@@ -3,6 +3,8 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

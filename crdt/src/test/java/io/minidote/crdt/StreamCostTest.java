@@ -8,6 +8,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.lanes.StreamId;
+import io.minidote.crdt.lanes.StreamLeaf;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

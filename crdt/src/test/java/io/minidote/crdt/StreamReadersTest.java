@@ -8,6 +8,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.crdt.stream.StreamReaders;
 import java.util.List;
 import org.junit.jupiter.api.Test;

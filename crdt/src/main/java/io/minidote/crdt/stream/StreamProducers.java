@@ -2,10 +2,10 @@ package io.minidote.crdt.stream;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
-import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
-import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

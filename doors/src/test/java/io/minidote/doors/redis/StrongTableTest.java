@@ -3,7 +3,7 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

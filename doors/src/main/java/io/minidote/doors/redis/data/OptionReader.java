@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;

@@ -5,7 +5,7 @@ import io.minidote.base.ByteTree;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.crdt.stream.StreamProducers.Figure;
 import io.minidote.doors.heap.Charges;

@@ -3,7 +3,7 @@ package io.minidote.doors.redis.types;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.Sequence;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.doors.heap.Charges;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.minidote.doors.redis.types;
 
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 
 /// The place of a consumer group as Redis holds it.
 ///

@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.types;
 
 import io.minidote.crdt.EntryStream;
-import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.types.Changes.GroupConsumer;

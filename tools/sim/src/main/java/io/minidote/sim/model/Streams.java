@@ -1,8 +1,8 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.crdt.lanes.StreamId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

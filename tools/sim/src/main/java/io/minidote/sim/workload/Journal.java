@@ -4,8 +4,8 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamEffect;
-import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.replica.Intent;
 import java.util.List;
 

@@ -4,9 +4,9 @@ import static io.minidote.doors.redis.command.CommandGroup.STREAM;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
-import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;

@@ -2,8 +2,8 @@ package io.minidote.doors.redis.data.stream;
 
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
-import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.doors.redis.data.OptionReader;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static io.minidote.doors.redis.command.CommandGroup.STREAM;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
-import io.minidote.crdt.StreamId;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;

@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.data.stream;
 
 import io.minidote.crdt.EntryStream;
-import io.minidote.crdt.StreamEntry;
-import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
+import io.minidote.crdt.lanes.StreamEntry;
+import io.minidote.crdt.lanes.StreamId;
 import io.minidote.doors.redis.data.OptionReader;
 import java.util.ArrayList;
 import java.util.Collections;

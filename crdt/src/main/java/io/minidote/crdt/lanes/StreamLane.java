@@ -1,4 +1,4 @@
-package io.minidote.crdt;
+package io.minidote.crdt.lanes;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Weighed;
@@ -22,15 +22,15 @@ public record StreamLane(
         ReplicaId replica, long last, StreamId top, long added, StreamEntries entries)
         implements Weighed {
 
-    static StreamLane of(ReplicaId replica) {
+    public static StreamLane of(ReplicaId replica) {
         return new StreamLane(replica, 0, StreamId.ZERO, 0, StreamEntries.EMPTY);
     }
 
-    Dot lastDot() {
+    public Dot lastDot() {
         return new Dot(replica, last);
     }
 
-    StreamLane with(StreamEntry entry, long number) {
+    public StreamLane with(StreamEntry entry, long number) {
         var isNext = entry.counter() > last && (entries.isEmpty() || entry.id().compareTo(top) > 0);
         return new StreamLane(
                 replica,
@@ -40,16 +40,16 @@ public record StreamLane(
                 isNext ? entries.with(entry) : entries);
     }
 
-    StreamLane with(Dot dot, StreamId id, long number) {
+    public StreamLane with(Dot dot, StreamId id, long number) {
         return new StreamLane(replica, Math.max(last, dot.counter()), top.max(id), number, entries);
     }
 
-    StreamLane with(StreamEntries rest) {
+    public StreamLane with(StreamEntries rest) {
         return rest == entries ? this : new StreamLane(replica, last, top, added, rest);
     }
 
     /// Removes the entries up to an id that an effect has seen.
-    StreamLane without(Stamp stamp, StreamId upTo) {
+    public StreamLane without(Stamp stamp, StreamId upTo) {
         var rest = without(0, Math.min(countTo(stamp.seen().get(replica)), countUpTo(upTo)));
         return replica.equals(stamp.dot().replica())
                 ? rest.without(
@@ -59,12 +59,12 @@ public record StreamLane(
     }
 
     /// Removes the entries up to the event with this counter.
-    StreamLane without(long counter) {
+    public StreamLane without(long counter) {
         return without(0, countTo(counter));
     }
 
     /// Removes the entry with this id, if an effect has seen it.
-    StreamLane withoutOne(Stamp stamp, StreamId id) {
+    public StreamLane withoutOne(Stamp stamp, StreamId id) {
         var at = countBelow(id);
         if (at == entries.size()) {
             return this;
@@ -78,34 +78,35 @@ public record StreamLane(
     }
 
     /// Number of entries with ids up to this one.
-    int countUpTo(StreamId id) {
+    public int countUpTo(StreamId id) {
         return entries.count((leaf, at) -> leaf.id(at).compareTo(id) <= 0);
     }
 
     /// Number of entries with lesser ids.
-    int countBelow(StreamId id) {
+    public int countBelow(StreamId id) {
         return entries.count((leaf, at) -> leaf.id(at).compareTo(id) < 0);
     }
 
     /// Number of entries up to the event with this counter.
-    int countTo(long counter) {
+    public int countTo(long counter) {
         return entries.count((leaf, at) -> leaf.counter(at) <= counter);
     }
 
     /// The first entries after the event with this counter.
-    List<StreamEntry> after(long counter, int most) {
+    public List<StreamEntry> after(long counter, int most) {
         var from = countTo(counter);
         return entries.slice(from, (int) Math.min(entries.size(), (long) from + most));
     }
 
     /// The counter of the last event before the first entry with a greater id.
-    long counterAt(StreamId id) {
+    public long counterAt(StreamId id) {
         var behind = countUpTo(id);
         return behind == entries.size() ? last : entries.at(behind).counter() - 1;
     }
 
     /// The lane after both histories, if both sides have it.
-    StreamLane merge(VectorClock mine, StreamLane other, VectorClock theirs, LongConsumer room) {
+    public StreamLane merge(
+            VectorClock mine, StreamLane other, VectorClock theirs, LongConsumer room) {
         var newest = last >= other.last ? this : other;
         var rest = new StreamEntries[] {notRemovedAt(other, theirs, room)};
         Consumer<StreamEntry> add =

@@ -1,4 +1,4 @@
-package io.minidote.crdt;
+package io.minidote.crdt.lanes;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -120,12 +120,12 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
     /// Whether the id was generated in a cluster of several members. A client may have chosen such
     /// an id, too.
-    boolean hasNumber() {
+    public boolean hasNumber() {
         return Long.compareUnsigned(sequence, LEAST_UNSAFE_INTEGER) < 0
                 && (sequence & NUMBER) >= LEAST_NUMBER;
     }
 
-    boolean hasNumberOf(ReplicaId replica) {
+    public boolean hasNumberOf(ReplicaId replica) {
         return hasNumber() && (sequence & NUMBER) == number(replica);
     }
 

@@ -1,4 +1,4 @@
-package io.minidote.crdt;
+package io.minidote.crdt.lanes;
 
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
@@ -34,12 +34,12 @@ public record StreamEntry(StreamId id, ReplicaId replica, long counter, DotSet h
     }
 
     /// The words that [#pack] has joined.
-    static List<Bytes> unpack(Bytes packed) {
+    public static List<Bytes> unpack(Bytes packed) {
         return readWords(new ByteReader(packed));
     }
 
     /// The same for bytes from an untrusted source.
-    static Decoded<List<Bytes>> read(Bytes packed) {
+    public static Decoded<List<Bytes>> read(Bytes packed) {
         return Decoded.of(packed, StreamEntry::readWords);
     }
 
@@ -76,7 +76,7 @@ public record StreamEntry(StreamId id, ReplicaId replica, long counter, DotSet h
 
     /// Lower bound of the entries that a reader has read if this was the last one it got: answers
     /// are in the order of ids, and an id is greater than all ids that its writer had seen.
-    VectorClock readWithIt() {
+    public VectorClock readWithIt() {
         var read = VectorClock.upTo(dot());
         for (var dot : heard.list()) {
             read = read.with(dot);

@@ -1,11 +1,11 @@
-package io.minidote.crdt;
+package io.minidote.crdt.lanes;
 
 import io.minidote.base.Weighed;
 import java.util.Arrays;
 import java.util.List;
 
 /// A node in the tree of [StreamEntries]: consecutive entries of one lane.
-sealed interface StreamNode extends Weighed {
+public sealed interface StreamNode extends Weighed {
 
     Loose NONE = new Loose(new StreamEntry[0], 0);
 
@@ -78,11 +78,11 @@ sealed interface StreamNode extends Weighed {
 
     abstract sealed class Leaf implements StreamNode permits Loose, StreamLeaf {
 
-        abstract StreamEntry at(int index);
+        public abstract StreamEntry at(int index);
 
-        abstract StreamId id(int index);
+        public abstract StreamId id(int index);
 
-        abstract long counter(int index);
+        public abstract long counter(int index);
 
         @Override
         public final int height() {
@@ -113,7 +113,7 @@ sealed interface StreamNode extends Weighed {
             this.entryWeight = entryWeight;
         }
 
-        Loose with(StreamEntry entry) {
+        public Loose with(StreamEntry entry) {
             var more = Arrays.copyOf(entries, entries.length + 1);
             more[entries.length] = entry;
             return new Loose(more, entryWeight + entry.weight());
@@ -136,17 +136,17 @@ sealed interface StreamNode extends Weighed {
         }
 
         @Override
-        StreamEntry at(int index) {
+        public StreamEntry at(int index) {
             return entries[index];
         }
 
         @Override
-        StreamId id(int index) {
+        public StreamId id(int index) {
             return entries[index].id();
         }
 
         @Override
-        long counter(int index) {
+        public long counter(int index) {
             return entries[index].counter();
         }
 

@@ -1,4 +1,4 @@
-package io.minidote.crdt;
+package io.minidote.crdt.lanes;
 
 import io.minidote.base.BitCursor;
 import io.minidote.base.ByteReader;
@@ -17,10 +17,10 @@ import java.util.List;
 /// Each entry has a row of numbers. A column takes the bits in which its numbers differ. A word
 /// that equals the word at the same position in the first entry, as names of fields do, is left
 /// out.
-final class StreamLeaf extends StreamNode.Leaf {
+public final class StreamLeaf extends StreamNode.Leaf {
 
     /// Maximum number of entries: one for each bit of [#live].
-    static final int MOST = Integer.SIZE;
+    public static final int MOST = Integer.SIZE;
 
     /// Heavier entries stay objects, which add little to them.
     private static final int HEAVIEST = 64 << 10;
@@ -187,18 +187,18 @@ final class StreamLeaf extends StreamNode.Leaf {
     }
 
     @Override
-    StreamId id(int index) {
+    public StreamId id(int index) {
         var row = row(index);
         return new StreamId(number(MILLIS, row), number(SEQUENCE, row));
     }
 
     @Override
-    long counter(int index) {
+    public long counter(int index) {
         return number(COUNTER, row(index));
     }
 
     @Override
-    StreamEntry at(int index) {
+    public StreamEntry at(int index) {
         var row = row(index);
         var dots = new Dot[heard.size()];
         for (var i = 0; i < dots.length; i++) {
@@ -249,7 +249,7 @@ final class StreamLeaf extends StreamNode.Leaf {
                 + words.weight();
     }
 
-    void writeImage(ImageWriter image) {
+    public void writeImage(ImageWriter image) {
         var out = image.item(words);
         out.writeDots(DotSet.of(heard));
         out.writeVarint(rows);
@@ -260,7 +260,7 @@ final class StreamLeaf extends StreamNode.Leaf {
         }
     }
 
-    static StreamLeaf readImage(ReplicaId replica, ImageReader image) {
+    public static StreamLeaf readImage(ReplicaId replica, ImageReader image) {
         var words = image.itemBytes();
         var in = image.rest();
         var heard = in.readDots().list();

@@ -1,9 +1,9 @@
-package io.minidote.crdt;
+package io.minidote.crdt.lanes;
 
 import io.minidote.base.Weighed;
-import io.minidote.crdt.StreamNode.Branch;
-import io.minidote.crdt.StreamNode.Leaf;
-import io.minidote.crdt.StreamNode.Loose;
+import io.minidote.crdt.lanes.StreamNode.Branch;
+import io.minidote.crdt.lanes.StreamNode.Leaf;
+import io.minidote.crdt.lanes.StreamNode.Loose;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,12 +16,12 @@ import java.util.function.LongPredicate;
 /// Its weight follows its leaves, so it may differ between replicas with equal entries.
 public final class StreamEntries implements Weighed {
 
-    static final StreamEntries EMPTY = new StreamEntries(StreamNode.NONE, StreamNode.NONE);
+    public static final StreamEntries EMPTY = new StreamEntries(StreamNode.NONE, StreamNode.NONE);
 
-    final StreamNode older;
-    final Loose newest;
+    public final StreamNode older;
+    public final Loose newest;
 
-    StreamEntries(StreamNode older, Loose newest) {
+    public StreamEntries(StreamNode older, Loose newest) {
         this.older = older;
         this.newest = newest;
     }
@@ -44,7 +44,7 @@ public final class StreamEntries implements Weighed {
     }
 
     /// @param entry one that comes after all others
-    StreamEntries with(StreamEntry entry) {
+    public StreamEntries with(StreamEntry entry) {
         return newest.size() < StreamLeaf.MOST
                 ? new StreamEntries(older, newest.with(entry))
                 : new StreamEntries(
@@ -52,7 +52,7 @@ public final class StreamEntries implements Weighed {
                         StreamNode.NONE.with(entry));
     }
 
-    StreamEntries without(int from, int to) {
+    public StreamEntries without(int from, int to) {
         var before = older.size();
         return from >= to
                 ? this
@@ -62,7 +62,7 @@ public final class StreamEntries implements Weighed {
     }
 
     /// Number of entries in a prefix.
-    int count(StreamNode.Prefix prefix) {
+    public int count(StreamNode.Prefix prefix) {
         var isNew = newest.size() > 0 && prefix.has(newest, 0);
         if (!isNew && (older.size() == 0 || !prefix.has(older.firstLeaf(), 0))) {
             return 0;
@@ -105,11 +105,11 @@ public final class StreamEntries implements Weighed {
         };
     }
 
-    StreamEntry at(int index) {
+    public StreamEntry at(int index) {
         return slice(index, index + 1).getFirst();
     }
 
-    List<StreamEntry> slice(int from, int to) {
+    public List<StreamEntry> slice(int from, int to) {
         var slice = new ArrayList<StreamEntry>(to - from);
         var before = older.size();
         if (from < Math.min(to, before)) {
@@ -128,7 +128,7 @@ public final class StreamEntries implements Weighed {
     }
 
     /// Passes the entries from an index on, without making objects of all at once.
-    void forEach(int from, Consumer<StreamEntry> action) {
+    public void forEach(int from, Consumer<StreamEntry> action) {
         for (var at = from; at < size(); at += StreamLeaf.MOST) {
             some(at).forEach(action);
         }
