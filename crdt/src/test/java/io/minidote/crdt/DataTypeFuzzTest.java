@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
@@ -85,12 +86,14 @@ class DataTypeFuzzTest extends FuzzTarget {
             var type = DataTypes.ALL.get(place).type();
             seeds.put(type.name() + "-of-two-replicas", seed(place, type));
         }
-        seeds.put("json-with-notes-and-hidden-entries", documents());
+        seeds.put("json-with-notes-and-hidden-entries", documents(Capability.OLDEST_LEVEL));
+        seeds.put("json-with-timed-ranks", documents(Capability.TIMED_DOCUMENTS.level()));
         return seeds;
     }
 
-    private static byte[] documents() {
+    private static byte[] documents(int level) {
         var sites = new JsonSites();
+        sites.level = level;
         sites.a.run("assign [] {'l':[1,[2]],'n':1,'s':''}; insert ['l'] 1 3 4; increment ['n'] 1");
         sites.a.run("assign ['l',0] {'x':1}; remove ['s']; assign ['t'] true; insert ['l'] 2 5");
         sites.settle();
