@@ -232,7 +232,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
 
         private final Bytes bytes;
         private final List<ReplicaId> replicas;
-        private final int count;
+        final int count;
         final long firstRank;
         final Dot firstDot;
         private final long lastRank;

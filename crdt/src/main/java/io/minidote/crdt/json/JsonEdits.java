@@ -59,6 +59,11 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
         return tree == null ? null : LeafTree.leaf(tree, tree.leaves() - 1).firstLeaf().lastDot;
     }
 
+    /// At least the number of edits with the last rank.
+    int countOfLastBlock() {
+        return tree == null ? 0 : LeafTree.leaf(tree, tree.leaves() - 1).firstLeaf().count;
+    }
+
     List<Ranked> list() {
         var all = new ArrayList<Ranked>();
         LeafTree.list(tree).forEach(block -> all.addAll(block.firstLeaf().list()));

@@ -26,6 +26,8 @@ class DocumentConflictsTest extends OneDoor {
             {}  | JSON.MERGE k $ {'u':[5]}     | JSON.MERGE k $.u {'b':{'c':1}} | {'u':{'b':{'c':1}}}
             {}  | JSON.SET k $.u {'a':1}       | JSON.MERGE k $ {'u':{'b':1}} | {'u':{'a':1,'b':1}}
             {}  | JSON.MERGE k $ {'u':{'a':1}} | JSON.MERGE k $ {'u':{'b':1}} | {'u':{'a':1,'b':1}}
+            [1] | MULTI; JSON.NUMINCRBY k [0] 1; JSON.NUMMULTBY k [0] 2; EXEC \
+                | MULTI; JSON.NUMINCRBY k [0] 10; JSON.NUMMULTBY k [0] 3; EXEC | [42]
             [false] | JSON.TOGGLE k [0]; JSON.TOGGLE k [0] | JSON.TOGGLE k [0] | [true]
             [0] | JSON.NUMINCRBY k [0] 5; JSON.SET k [0] 0 | JSON.SET k [0] 0  | [0]
             [0] | JSON.NUMINCRBY k [0] 5; JSON.CLEAR k [0] | JSON.SET k [0] 2  | [2]
