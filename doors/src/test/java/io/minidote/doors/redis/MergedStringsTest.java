@@ -232,6 +232,21 @@ class MergedStringsTest extends OneDoor {
         assertThat(ask(a, "XACKDEL k g IDS 1 5-1; XLEN k")).isEqualTo(":0");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "bob"})
+    void theDeletionOfAConsumerCountsItsEntryOfAnEqualId(String consumer) throws IOException {
+        readEqualIds(true);
+        assertThat(ask(a, "XGROUP DELCONSUMER k g " + consumer)).isEqualTo(":1");
+        assertThat(ask(b, "XPENDING k g")).startsWith("[:1,").doesNotContain(consumer);
+    }
+
+    @Test
+    void aReaderOfSingleEntriesGetsBothWithOneId() throws IOException {
+        apart(a, "XADD k 5-1 f one", "XADD k 5-1 f two");
+        assertThat(ask(a, "XREAD COUNT 1 STREAMS k 0")).contains("one");
+        assertThat(ask(a, "XREAD COUNT 1 STREAMS k 5-1")).contains("two");
+    }
+
     @Test
     void oneReadOfEntriesWithOneIdNeedsTwoAcknowledgements() throws IOException {
         apart(a, "XADD k 5-1 f one", "XADD k 5-1 f two");

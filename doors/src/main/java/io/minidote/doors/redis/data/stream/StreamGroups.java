@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data.stream;
 
 import static io.minidote.doors.redis.command.CommandGroup.STREAM;
 
+import java.util.Collections;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
@@ -247,8 +248,10 @@ public final class StreamGroups {
         return ofGroup(
                 writing,
                 request,
-                (_, group) -> {
-                    var pending = Answer.number(group.countOwned(name));
+                (stream, group) -> {
+                    var further = new EqualIds(stream, group).furtherOwners();
+                    long owned = group.countOwned(name);
+                    var pending = Answer.number(owned + Collections.frequency(further, name));
                     return group.has(name)
                             ? update(writing, request, delete, pending)
                             : Answer.ZERO;
