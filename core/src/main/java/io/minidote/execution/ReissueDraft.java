@@ -48,6 +48,7 @@ public final class ReissueDraft {
     private final Stamp start;
     private final HybridTime now;
     private final ArchivedPast past;
+    private final RivalValues rivals;
     private final boolean sawUnsent;
 
     /// The changed keys, with the effects so far.
@@ -58,11 +59,13 @@ public final class ReissueDraft {
     private final SortedMap<Integer, String> refusals = new TreeMap<>();
     private final SortedMap<Integer, String> notes = new TreeMap<>();
 
+    /// @param archived the update with all its effects
     /// @param start the stamp of the first dot, with the time of the original
     /// @param now decides which keys have expired
     public ReissueDraft(
             WorkingState state,
             Tagged<Transaction> update,
+            Transaction archived,
             ReissuedDots dots,
             ArchivedKeys keys,
             Stamp start,
@@ -74,12 +77,14 @@ public final class ReissueDraft {
         this.start = start;
         this.now = now;
         past = new ArchivedPast(update, dots, start, state.membership());
+        rivals = new RivalValues(archived);
         sawUnsent = past.sawUnsent();
         var originals = update.payload().effects();
         var early = EarlyRemovals.of(state, update, keys, now);
         for (var i = early.nextClearBit(0); i < originals.size(); i = early.nextClearBit(i + 1)) {
             judge(i, originals.get(i));
         }
+        rivals.find(state, now).ifPresent(at -> refusals.put(at, RivalValues.REASON));
         if (!early.isEmpty()) {
             note(early.nextSetBit(0), EarlyRemovals.NOTE);
         }
@@ -183,6 +188,7 @@ public final class ReissueDraft {
             case Prepared.Effect<E>(var reissued) when needsGroup(location, slot, reissued) ->
                     refusals.put(position, "the key is strong");
             case Prepared.Effect<E>(var prepared) -> {
+                rivals.add(position, effect);
                 var reissued = slot.get(type).underRules(prepared, stamp, original.level());
                 effects.add(new Effect<>(effect.offset(), effect.key(), reissued));
                 var after = slot.with(type, slot.get(type).apply(reissued, stamp));

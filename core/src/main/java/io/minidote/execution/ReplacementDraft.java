@@ -62,7 +62,6 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
                 add(type, resets);
             }
         }
-        resets.removeIf(reset -> !Replacements.canUndo(reset));
         return resets;
     }
 
@@ -76,7 +75,8 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
         var self = request.start().dot().replica();
         if (key.view(type).prepare(reset, self, request.level())
                 instanceof Prepared.Effect<E>(var effect)) {
-            resets.add(new Field.Effect<>(new Field<>(Bytes.EMPTY, type), effect));
+            Replacements.undo(new Field.Effect<>(new Field<>(Bytes.EMPTY, type), effect))
+                    .ifPresent(resets::add);
         }
     }
 

@@ -25,6 +25,7 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Replacements;
+import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Stamp;
@@ -42,6 +43,7 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -106,6 +108,9 @@ final class ReplacementTrial {
     private final List<Event> log = new ArrayList<>();
     private long millis = 1_000_000;
     private int tokens;
+
+    /// The tokens that are increments of elements. They survive the loss of their replacement.
+    private final Set<Integer> increments = new TreeSet<>();
 
     /// @param writesRecords false for the variant that replaces as release 0.8.0 does
     ReplacementTrial(long seed, boolean writesRecords) {
@@ -278,6 +283,9 @@ final class ReplacementTrial {
                 boolean mayIncrement) {
             var size = builder.read(KEY.object(Sequence.TYPE)).size();
             written.add(tokens);
+            if (mayIncrement && (type == ScoredSet.TYPE || type == RecursiveResetMap.TYPE)) {
+                increments.add(tokens);
+            }
             update(
                     builder,
                     ReplacementValues.add(type, tokens++, random.nextLong(size + 1), mayIncrement));
@@ -297,7 +305,7 @@ final class ReplacementTrial {
             update(builder, change(Replacements.TYPE, Replacements.Operation.CLEAR));
             reset(builder);
             for (var i = pick(List.of(0, 1, 1, 2, 2)); i > 0; i--) {
-                add(builder, type, written, !isPlain && chance(20));
+                add(builder, type, written, chance(20));
             }
             if (hasRecord && writesRecords) {
                 update(builder, change(Replacements.TYPE, Replacements.Operation.WHOLE));
@@ -414,10 +422,14 @@ final class ReplacementTrial {
 
         private void checkTokens(DataType<?, ?, ?> type, List<Event> known) {
             var left = new TreeSet<Integer>();
-            known.stream()
-                    .filter(it -> it.type == type)
-                    .filter(it -> known.stream().noneMatch(other -> other.removes(it)))
-                    .forEach(it -> left.addAll(it.tokens));
+            for (var event : known) {
+                var removers = known.stream().filter(it -> it.removes(event)).toList();
+                if (event.type == type && removers.stream().noneMatch(it -> it.saw(event))) {
+                    event.tokens.stream()
+                            .filter(it -> removers.isEmpty() || increments.contains(it))
+                            .forEach(left::add);
+                }
+            }
             var slot = state.slot(KEY);
             var isRight =
                     ADDING.contains(type)

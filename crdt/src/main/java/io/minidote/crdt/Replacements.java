@@ -14,6 +14,7 @@ import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
+import java.util.Optional;
 
 /// The replacements of a key's whole value that are not stable yet. Clients can't name this type.
 ///
@@ -103,14 +104,30 @@ public record Replacements(DotFun<Replacements.Made> made)
         return new Stamp(dot, dot, loser.value().seen().with(last), winner.value().time());
     }
 
-    /// Whether a reset can undo a replacement: it names no totals inside a collection. The reset of
-    /// a `set_2p` would also remove equal elements of the winner, for ever.
-    public static boolean canUndo(Field.Effect<?, ?, ?> reset) {
-        return switch (reset.effect()) {
-            case TwoPhaseSet.Operation _ -> false;
-            case ResettableCounter.Effect _, HyperLogLog.Effect _ -> true;
-            default -> !namesTotals(reset);
-        };
+    /// The part of a reset that can undo a replacement. It names no totals inside a collection, so
+    /// the increments of elements survive, as concurrent ones do. The reset of a `set_2p` would
+    /// also remove equal elements of the winner, for ever.
+    public static Optional<Field.Effect<?, ?, ?>> undo(Field.Effect<?, ?, ?> reset) {
+        return Optional.ofNullable(
+                switch (reset.effect()) {
+                    case TwoPhaseSet.Operation _ -> null;
+                    case ResettableCounter.Effect _, HyperLogLog.Effect _ -> reset;
+                    case ScoredSet.Effect.Reset _ ->
+                            unnamed(ScoredSet.TYPE, new ScoredSet.Effect.Reset(List.of()));
+                    case RecursiveResetMap.Effect.ClearWithLives(var named) ->
+                            unnamed(
+                                    RecursiveResetMap.TYPE,
+                                    new RecursiveResetMap.Effect.ClearWithLives(
+                                            named.stream()
+                                                    .filter(it -> !namesTotals(it))
+                                                    .toList()));
+                    default -> namesTotals(reset) ? null : reset;
+                });
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Field.Effect<?, ?, ?> unnamed(
+            DataType<S, O, E> type, E reset) {
+        return new Field.Effect<>(new Field<>(Bytes.EMPTY, type), reset);
     }
 
     private static boolean namesTotals(Field.Effect<?, ?, ?> reset) {

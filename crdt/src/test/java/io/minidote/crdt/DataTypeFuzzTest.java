@@ -2,8 +2,8 @@ package io.minidote.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.base.Capability;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;

@@ -92,6 +92,35 @@ class ReplicatedSearchTest {
     }
 
     @Test
+    void anIndexDropsTheValuesThatLoseAgainstANewerReplacement() throws IOException {
+        call(0, "FT.CREATE i PREFIX 1 k SCHEMA t TAG");
+        call(0, "HSET old t old");
+        call(0, "HSET new n 1");
+        call(0, "RPUSH list x");
+        heal();
+        cutFirstSite();
+        var newer =
+                List.of(
+                        "COPY new k0",
+                        "COPY list k1",
+                        "SET k2 x",
+                        "JSON.SET k3 $ 1",
+                        "SINTERSTORE k4 none");
+        for (var i = 0; i < newer.size(); i++) {
+            call(0, "COPY old k" + i);
+        }
+        assertThat(call(0, "FT.SEARCH i @t:{old} LIMIT 0 0")).isEqualTo("[5]");
+        for (var command : newer) {
+            call(1, command);
+        }
+        heal();
+        for (var site : sites) {
+            assertThat(site.call("FT.SEARCH i @t:{old} LIMIT 0 0")).isEqualTo("[0]");
+            assertThat(site.call("FT.SEARCH i *")).isEqualTo("[1 k0 [n 1]]");
+        }
+    }
+
+    @Test
     void aChangedDefinitionSurvivesAConcurrentDrop() throws IOException {
         call(0, "FT.CREATE i SCHEMA t TAG");
         call(0, "HSET k n 1");

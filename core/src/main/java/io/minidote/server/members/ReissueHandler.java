@@ -173,7 +173,7 @@ final class ReissueHandler {
         writer.endShared();
         var update = unsent.update();
         var first = data.nextDot().plus(inParts ? Parts.DOTS : 0);
-        var draft = draft(update, first, request.dots(), request.keys());
+        var draft = draft(unsent, first, request.dots(), request.keys());
         var obstacle = obstacle(unsent, draft);
         if (!(obstacle instanceof NotNow)) {
             floor.hold();
@@ -227,10 +227,12 @@ final class ReissueHandler {
     /// If the client has meanwhile repeated the request at another replica, the draft has no
     /// effects: they are there, and its transaction only records that nothing is missing.
     private ReissueDraft draft(
-            Tagged<Transaction> update, Dot first, ReissuedDots dots, ArchivedKeys keys) {
+            UnsentUpdate unsent, Dot first, ReissuedDots dots, ArchivedKeys keys) {
+        var update = unsent.update();
         return new ReissueDraft(
                 writer.basis(),
                 isAnswered(update) ? update.with(update.payload().only(_ -> false)) : update,
+                unsent.archived(),
                 dots,
                 keys,
                 new Stamp(first, first, before(first), time(update)),
@@ -267,7 +269,7 @@ final class ReissueHandler {
             }
             var draft =
                     isFirstOfKeys
-                            ? draft(unsent.update(), data.nextDot(), request.dots(), request.keys())
+                            ? draft(unsent, data.nextDot(), request.dots(), request.keys())
                             : blindDraft(request, unsent);
             if (changesKeys(draft)) {
                 changing.addAll(keys);
@@ -281,7 +283,7 @@ final class ReissueHandler {
 
     /// A draft without the archived keys, which follow only the updates that are passed.
     private ReissueDraft blindDraft(Input.Reissue request, UnsentUpdate unsent) {
-        return draft(unsent.update(), data.nextDot(), request.dots(), new ArchivedKeys());
+        return draft(unsent, data.nextDot(), request.dots(), new ArchivedKeys());
     }
 
     private static boolean changesKeys(ReissueDraft draft) {

@@ -4,9 +4,8 @@ import io.minidote.clock.Dot;
 import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 
-/// The ranks of edits from format level 8 on. The next free rank would order
-/// concurrent edits by their number: appends would take turns, and the replica with more toggles
-/// would win.
+/// The ranks of edits from format level 8 on. The next free rank would order concurrent edits by
+/// their number: appends would take turns, and the replica with more toggles would win.
 ///
 /// A toggle takes its rank from its time. The appends of one replica are a _run_ with consecutive
 /// ranks. A run begins among the million ranks of its millisecond, at a place that its dot chooses.

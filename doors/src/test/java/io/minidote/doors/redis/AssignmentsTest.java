@@ -259,6 +259,19 @@ class AssignmentsTest {
     }
 
     @Test
+    void aReplacementLosesEvenIfItsTransactionIncrementsElements() throws IOException {
+        var _ = run(a, "HSET h1 old 1; HSET h2 new 2; ZADD z1 1 old; ZADD z2 2 new", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "MULTI; COPY h1 h; HINCRBY h n 5; COPY z1 z; ZINCRBY z 5 n; EXEC", "", 0);
+        pass(100);
+        var _ = run(b, "COPY h2 h; COPY z2 z; HSET h2 n 5; ZADD z2 5 n", "", 0);
+        heal();
+        allShow(HASH, "h", read(a, HASH, "h2"), "hash");
+        allShow(SCORES, "z", read(a, SCORES, "z2"), "sorted set");
+        assertThat(List.of(lost("a", "h"), lost("a", "z"))).containsOnly(1L);
+    }
+
+    @Test
     void aStoreIntoItsSourceGivesTheNewerResultEvenIfThatIsEmpty() throws IOException {
         var _ = run(a, "SADD q x y; SADD x x; SADD y y; SADD p x", "", 0);
         replicas.isolate("a");

@@ -203,8 +203,7 @@ final class DocumentTree {
         return value.value.kind() == JsonValue.Kind.OBJECT;
     }
 
-    /// Whether an edit lies between two of another transaction, and all are of format level
-    /// 8.
+    /// Whether an edit lies between two of another transaction, and all are of format level 8.
     private static boolean isTorn(List<Edit> edits, Class<? extends JsonEdit> kind) {
         var ended = new ArrayList<Update>();
         var isTorn = false;
@@ -219,7 +218,8 @@ final class DocumentTree {
         return isTorn
                 && edits.stream()
                         .allMatch(it ->
-                                kind.isInstance(it.edit) && Capability.TIMED_DOCUMENTS.isIn(it.by.commit().level));
+                                kind.isInstance(it.edit)
+                                        && Capability.TIMED_DOCUMENTS.isIn(it.by.commit().level));
     }
 
     private Object members(Update owner) {
@@ -252,12 +252,14 @@ final class DocumentTree {
         var value = scalar;
         var inOrder = Comparator.comparingLong(Edit::rank).thenComparing(Edit::by, Update.BY_DOT);
         var edits = entries(Edit.class).sorted(inOrder).toList();
-        if (scalar instanceof String string && string.endsWith("\"") && isTorn(edits, JsonEdit.Append.class)) {
-                return "a string with the appends of each transaction in one piece";
-            }
-            if (scalar instanceof Number && isTorn(edits, JsonEdit.Calculate.class)) {
-                return "a number with the calculations of each transaction in one piece";
-            }
+        if (scalar instanceof String string
+                && string.endsWith("\"")
+                && isTorn(edits, JsonEdit.Append.class)) {
+            return "a string with the appends of each transaction in one piece";
+        }
+        if (scalar instanceof Number && isTorn(edits, JsonEdit.Calculate.class)) {
+            return "a number with the calculations of each transaction in one piece";
+        }
         for (var each : edits) {
             if (each.edit instanceof JsonEdit.Calculate(var arithmetic, var operand, _)
                     && value instanceof Number number) {

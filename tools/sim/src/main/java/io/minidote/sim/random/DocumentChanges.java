@@ -33,7 +33,9 @@ public final class DocumentChanges {
         return writing -> {
             var operation = new DocumentChanges(new Chance(seed)).any(writing.read(key).root());
             Change<?, ?, ?> change = new Change<>(key, operation);
-            var isEdit = operation instanceof JsonOperation.Append || operation instanceof JsonOperation.Calculate;
+            var isEdit =
+                    operation instanceof JsonOperation.Append
+                            || operation instanceof JsonOperation.Calculate;
             var times = isEdit && seed % 2 == 0 ? 2 : 1;
             return Change.all(Collections.nCopies(times, change)).on(writing);
         };

@@ -2,7 +2,6 @@ package io.minidote.doors.redis.data.stream;
 
 import static io.minidote.doors.redis.command.CommandGroup.STREAM;
 
-import java.util.Collections;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
@@ -22,6 +21,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
