@@ -86,6 +86,7 @@ final class DoorNode implements ReplicaAccess {
         var settings =
                 Settings.of(peers, 7)
                         .with(new MemoryLimit(Replicas.MEMORY, Replicas.MEMORY))
+                        .with(replicas.release)
                         .with(replicas.expiring);
         eviction = settings.eviction();
         transfers =

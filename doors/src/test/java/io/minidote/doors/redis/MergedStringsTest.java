@@ -2,6 +2,7 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.membership.Release;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -238,6 +239,25 @@ class MergedStringsTest extends OneDoor {
         readEqualIds(true);
         assertThat(ask(a, "XGROUP DELCONSUMER k g " + consumer)).isEqualTo(":1");
         assertThat(ask(b, "XPENDING k g")).startsWith("[:1,").doesNotContain(consumer);
+    }
+
+    @Test
+    void belowFormatLevelEightAnIdIsPendingOnce() throws IOException {
+        var earlier = Replicas.running(Release.LEVEL_SEVEN, "a", "b");
+        try (var here = open(earlier.node("a"));
+                var there = open(earlier.node("b"));
+                var ann = client(here);
+                var bob = client(there)) {
+            ask(ann, "XGROUP CREATE k g 0 MKSTREAM");
+            earlier.cut();
+            ask(ann, "XADD k 5-1 f one; " + read("ann", ">"));
+            ask(bob, "XADD k 5-1 f two; " + read("bob", ">"));
+            earlier.heal();
+            assertThat(ask(ann, "XLEN k")).isEqualTo(":2");
+            assertThat(ask(ann, "XPENDING k g")).startsWith("[:1,");
+            assertThat(ask(ann, "XPENDING k g - + 10")).containsOnlyOnce("5-1");
+            assertThat(ask(ann, "XINFO GROUPS k")).contains("\"pending\", :1");
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis;
 
 import io.minidote.base.Bytes;
+import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.GroupStatus;
@@ -32,6 +33,7 @@ public final class Replicas {
     private record Delivery(DoorNode to, Input input) {}
 
     final ExpirySettings expiring;
+    final Release release;
 
     private final Map<String, DoorNode> nodes = new LinkedHashMap<>();
     private final Deque<Delivery> deliveries = new ArrayDeque<>();
@@ -61,14 +63,19 @@ public final class Replicas {
     }
 
     static Replicas running(Layout layout, String... names) {
-        return started(new Replicas(layout, ExpirySettings.USUAL, names));
+        return started(new Replicas(layout, ExpirySettings.USUAL, Release.ASSUMED, names));
     }
 
     /// The same with replicas that report this number of expired keys in one step.
     static Replicas reporting(int perStep, String... names) {
         var usual = ExpirySettings.USUAL;
         var expiring = new ExpirySettings(usual.delay(), usual.keys(), perStep);
-        return started(new Replicas(Layout.TABLES, expiring, names));
+        return started(new Replicas(Layout.TABLES, expiring, Release.ASSUMED, names));
+    }
+
+    /// The same with replicas that behave like those of a release.
+    static Replicas running(Release release, String... names) {
+        return started(new Replicas(Layout.TABLES, ExpirySettings.USUAL, release, names));
     }
 
     private static Replicas started(Replicas replicas) {
@@ -80,11 +87,12 @@ public final class Replicas {
 
     /// Replicas that have not been told anything.
     Replicas(String... names) {
-        this(Layout.TABLES, ExpirySettings.USUAL, names);
+        this(Layout.TABLES, ExpirySettings.USUAL, Release.ASSUMED, names);
     }
 
-    private Replicas(Layout layout, ExpirySettings expiring, String... names) {
+    private Replicas(Layout layout, ExpirySettings expiring, Release release, String... names) {
         this.expiring = expiring;
+        this.release = release;
         for (var name : names) {
             var peers = new ArrayList<>(List.of(names));
             peers.remove(name);

@@ -68,6 +68,11 @@ record PreparedSearches(Node node) implements Fact.Preparation {
         }
 
         @Override
+        public int level() {
+            return data.level();
+        }
+
+        @Override
         public Object moment() {
             return data.moment();
         }

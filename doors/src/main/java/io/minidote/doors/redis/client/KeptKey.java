@@ -13,9 +13,11 @@ public final class KeptKey implements ReadContext {
     private final List<DataType<?, ?, ?>> types;
     private final Object[] objects;
     private final long now;
+    private final int level;
 
     public KeptKey(ReadContext context, Bytes bucket, Bytes key) {
         now = context.now();
+        level = context.level();
         types = context.types(bucket, key);
         objects = new Object[types.size()];
         for (var i = 0; i < objects.length; i++) {
@@ -38,6 +40,11 @@ public final class KeptKey implements ReadContext {
     @Override
     public long now() {
         return now;
+    }
+
+    @Override
+    public int level() {
+        return level;
     }
 
     @Override

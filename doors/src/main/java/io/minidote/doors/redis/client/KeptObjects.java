@@ -15,9 +15,11 @@ final class KeptObjects implements ReadContext {
 
     private final Map<Bytes, KeptKey> kept = new HashMap<>();
     private final long now;
+    private final int level;
 
     KeptObjects(ReadContext context, Bytes bucket, List<Bytes> keys) {
         now = context.now();
+        level = context.level();
         for (var key : keys) {
             kept.put(key, new KeptKey(context, bucket, key));
         }
@@ -38,6 +40,11 @@ final class KeptObjects implements ReadContext {
     @Override
     public long now() {
         return now;
+    }
+
+    @Override
+    public int level() {
+        return level;
     }
 
     @Override

@@ -28,6 +28,9 @@ public interface ReadContext extends UserData {
     /// What time it is, in milliseconds since 1970: what is seen has not expired long before that.
     long now();
 
+    /// The format level whose rules are in force.
+    int level();
+
     /// @param clock that of the replica: a view may be older than now, and a life goes on
     static ReadContext of(View view, InstantSource clock) {
         return new ReadContext() {
@@ -69,6 +72,11 @@ public interface ReadContext extends UserData {
             @Override
             public long now() {
                 return Math.max(view.time().millis(), clock.millis());
+            }
+
+            @Override
+            public int level() {
+                return view.level();
             }
 
             @Override

@@ -30,11 +30,13 @@ import java.util.stream.Stream;
 ///
 /// A delivery, claim or acknowledgement replaces all deliveries of its ids. The methods that return
 /// operations name those that have to be added after it.
-record EqualIds(EntryStream stream, StreamGroup group) {
+///
+/// @param level below format level 8 an id is pending only once
+record EqualIds(EntryStream stream, StreamGroup group, int level) {
 
     /// Entries of one replica have different ids.
     private boolean arePossible() {
-        return stream.lanes().size() > 1;
+        return stream.lanes().size() > 1 && Capability.EQUAL_IDS.isIn(level);
     }
 
     /// The deliveries of an id that clients see, one for each of its entries, the oldest first.
@@ -45,7 +47,7 @@ record EqualIds(EntryStream stream, StreamGroup group) {
         }
         var sorted = new ArrayList<>(all);
         sorted.sort(Comparator.comparing(each -> each.value().time()));
-        var count = Math.clamp(stream.all(pending.id()).size(), 1, all.size());
+        var count = arePossible() ? Math.clamp(stream.all(pending.id()).size(), 1, all.size()) : 1;
         return sorted.subList(all.size() - count, all.size());
     }
 
@@ -92,13 +94,9 @@ record EqualIds(EntryStream stream, StreamGroup group) {
                                         .iterator());
     }
 
-    private boolean needNoMore(Writing writing) {
-        return !arePossible() || !Capability.EQUAL_IDS.isIn(writing.level());
-    }
-
     /// After a delivery of these entries, the earlier deliveries of other entries stay pending.
     List<StreamOperation> afterDelivery(Writing writing, StreamConsumer to, List<StreamEntry> due) {
-        if (needNoMore(writing)) {
+        if (!arePossible()) {
             return List.of();
         }
         var more = new ArrayList<StreamOperation>();
@@ -117,9 +115,8 @@ record EqualIds(EntryStream stream, StreamGroup group) {
     }
 
     /// After a claim, all entries of its ids are pending.
-    List<StreamOperation> afterClaim(
-            Writing writing, StreamConsumer by, long millis, List<Claimed> claimed) {
-        if (needNoMore(writing)) {
+    List<StreamOperation> afterClaim(StreamConsumer by, long millis, List<Claimed> claimed) {
+        if (!arePossible()) {
             return List.of();
         }
         var more = new ArrayList<StreamOperation>();
@@ -137,7 +134,7 @@ record EqualIds(EntryStream stream, StreamGroup group) {
         var operations = new ArrayList<StreamOperation>();
         operations.add(new StreamOperation.Acknowledge(name, distinct));
         var count = distinct.size();
-        for (var id : needNoMore(writing) ? List.<StreamId>of() : distinct) {
+        for (var id : arePossible() ? distinct : List.<StreamId>of()) {
             var left = shown(group.find(id).orElseThrow());
             if (left.size() > 1) {
                 var ended = Math.min(left.size(), Collections.frequency(ids, id));

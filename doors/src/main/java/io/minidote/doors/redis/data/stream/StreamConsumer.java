@@ -42,13 +42,13 @@ record StreamConsumer(Request request, Bytes key, Bytes group, Bytes name) {
         if (entries.isEmpty()) {
             return poll(writing);
         }
-        var more = equalIds(writing).afterClaim(writing, this, millis, entries);
+        var more = equalIds(writing).afterClaim(this, millis, entries);
         return take(writing, new StreamOperation.Claim(group, name, millis, entries), more);
     }
 
     private EqualIds equalIds(Writing writing) {
         var stream = writing.read(stream());
-        return new EqualIds(stream, stream.group(group).orElseThrow());
+        return new EqualIds(stream, stream.group(group).orElseThrow(), writing.level());
     }
 
     private Answer take(Writing writing, StreamOperation operation, List<StreamOperation> more) {

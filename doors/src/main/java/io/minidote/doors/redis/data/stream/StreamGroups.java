@@ -249,7 +249,7 @@ public final class StreamGroups {
                 writing,
                 request,
                 (stream, group) -> {
-                    var further = new EqualIds(stream, group).furtherOwners();
+                    var further = new EqualIds(stream, group, writing.level()).furtherOwners();
                     long owned = group.countOwned(name);
                     var pending = Answer.number(owned + Collections.frequency(further, name));
                     return group.has(name)
@@ -281,7 +281,7 @@ public final class StreamGroups {
                         return options.failure().orElse(Answer.ZERO);
                     }
                     var all =
-                            new EqualIds(stream, group.get())
+                            new EqualIds(stream, group.get(), writing.level())
                                     .acknowledge(writing, request.word(2), ids);
                     return Streams.update(
                             writing, request, all.operations(), Answer.number(all.count()));
@@ -306,7 +306,9 @@ public final class StreamGroups {
                         withGroup(
                                 request,
                                 stream,
-                                group -> describe.apply(new EqualIds(stream, group))));
+                                group ->
+                                        describe.apply(
+                                                new EqualIds(stream, group, context.level()))));
     }
 
     private record Wanted(

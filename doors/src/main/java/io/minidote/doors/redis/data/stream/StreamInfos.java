@@ -47,7 +47,11 @@ public final class StreamInfos {
                             Manner.READS,
                             Keys.SECOND,
                             "Describes the consumer groups of a stream.",
-                            (context, request) -> look(context, request, StreamInfos::groups),
+                            (context, request) ->
+                                    look(
+                                            context,
+                                            request,
+                                            stream -> groups(stream, context.level())),
                             Fact.Work.SHORT),
                     STREAM.read(
                             "xinfo|consumers key group",
@@ -149,16 +153,17 @@ public final class StreamInfos {
 
     // --- groups
 
-    private static Answer groups(EntryStream stream) {
-        return new Answer.Each<>(StreamProducers.otherGroups(stream), name -> group(stream, name));
+    private static Answer groups(EntryStream stream, int level) {
+        return new Answer.Each<>(
+                StreamProducers.otherGroups(stream), name -> group(stream, name, level));
     }
 
-    private static Answer group(EntryStream stream, Bytes name) {
+    private static Answer group(EntryStream stream, Bytes name, int level) {
         var group = stream.group(name).orElseThrow();
         var about = new LinkedHashMap<String, Answer>();
         about.put("name", new Answer.Bulk(name));
         about.put("consumers", Answer.number(StreamReleases.consumers(group)));
-        about.put("pending", Answer.number(new EqualIds(stream, group).countPending()));
+        about.put("pending", Answer.number(new EqualIds(stream, group, level).countPending()));
         about.putAll(progress(stream, group));
         return Answer.pairs(about);
     }
@@ -234,7 +239,7 @@ public final class StreamInfos {
                     if (group == null) {
                         return StreamGroups.noSuchGroup(request.word(2), request.word(3));
                     }
-                    var further = new EqualIds(stream, group).furtherOwners();
+                    var further = new EqualIds(stream, group, context.level()).furtherOwners();
                     return new Answer.Each<>(
                             StreamReleases.consumerNames(group),
                             name -> consumer(request, group, name, further, context.now()));

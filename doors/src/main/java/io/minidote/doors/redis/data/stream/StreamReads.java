@@ -434,7 +434,9 @@ public final class StreamReads {
         var answers = new ArrayList<Answer>();
         var again = new ArrayList<Claimed>();
         var ids = new LinkedHashSet<StreamId>();
-        var own = from.map(first -> new EqualIds(stream, group).of(asked.consumer(), first));
+        var own =
+                from.map(first ->
+                        new EqualIds(stream, group, writing.level()).of(asked.consumer(), first));
         for (var pending : own.orElse(List.of())) {
             var id = pending.id();
             if (ids.size() == asked.most()) {

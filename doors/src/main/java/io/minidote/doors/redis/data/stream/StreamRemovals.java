@@ -117,7 +117,9 @@ public final class StreamRemovals {
         var group = before.group(request.word(2)).orElseThrow();
         var pending = new TreeSet<>(ids);
         pending.removeIf(id -> group.find(id).isEmpty());
-        var all = new EqualIds(before, group).acknowledge(writing, request.word(2), pending);
+        var all =
+                new EqualIds(before, group, writing.level())
+                        .acknowledge(writing, request.word(2), pending);
         if (!pending.isEmpty()
                 && Streams.update(writing, request, all.operations(), Answer.OK)
                         instanceof Answer.Failure failure) {
