@@ -149,7 +149,7 @@ public final class Partitions {
 
     private void merge(Site site, List<Tagged<Transaction>> others) {
         for (var tagged : others) {
-            site.apply(tagged);
+            site.receive(tagged);
             tick();
         }
         site.stabilize(this::tick);

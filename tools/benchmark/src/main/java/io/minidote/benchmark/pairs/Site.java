@@ -11,6 +11,7 @@ import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.execution.NewValues;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
@@ -23,6 +24,7 @@ import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The working state of a replica, with its list of lost writes. It runs the commands of the Redis
@@ -103,16 +105,8 @@ final class Site {
     }
 
     private void run(String command) {
-        time = HybridTime.ofMillis(time.millis() + 1);
-        var first = next();
-        var writing =
-                new TransactionBuilder(
-                        state,
-                        SURROUNDINGS,
-                        null,
-                        new Stamp(first, first, clock, time),
-                        time,
-                        time);
+        var writing = begin();
+        writing.markNewValues(true); // the other site is silent
         var request =
                 door.request(
                         Stream.of(command.split(" ", -1))
@@ -122,16 +116,28 @@ final class Site {
                 new Attempt(writing).answer(request.command().changing().orElseThrow(), request);
         if (answer instanceof Answer.Failure(var error)) {
             errors.add(error);
-            return;
+        } else {
+            commit(writing).ifPresent(log::add);
         }
+    }
+
+    private TransactionBuilder begin() {
+        time = HybridTime.ofMillis(time.millis() + 1);
+        var first = next();
+        return new TransactionBuilder(
+                state, SURROUNDINGS, null, new Stamp(first, first, clock, time), time, time);
+    }
+
+    private Optional<Tagged<Transaction>> commit(TransactionBuilder writing) {
         var effects = writing.end();
-        if (!effects.isEmpty()) {
-            var tagged = tagged(Effect.dots(effects), new Transaction.Changes(effects));
-            writing.install(state);
-            state.remember(tagged);
-            clock = clock.with(tagged.last());
-            log.add(tagged);
+        if (effects.isEmpty()) {
+            return Optional.empty();
         }
+        var tagged = tagged(Effect.dots(effects), new Transaction.Changes(effects));
+        writing.install(state);
+        state.remember(tagged);
+        clock = clock.with(tagged.last());
+        return Optional.of(tagged);
     }
 
     private Bytes dump(TransactionBuilder writing) {
@@ -148,7 +154,28 @@ final class Site {
         return new Tagged<>(next(), dots, clock, clock, time, transaction);
     }
 
-    void apply(Tagged<Transaction> tagged) {
+    /// Applies a transaction of the other site. Like a replica, it first removes the content whose
+    /// place the new values take. These removals are not sent.
+    void receive(Tagged<Transaction> tagged) {
+        time = time.max(tagged.time());
+        var expired = NewValues.displaced(state, tagged, true, time);
+        if (!expired.isEmpty()) {
+            remove(writing -> writing.collect(expired));
+        }
+        var beaten = NewValues.beatenByDocuments(state, tagged, _ -> true);
+        if (!beaten.isEmpty()) {
+            remove(writing -> writing.giveWay(beaten));
+        }
+        apply(tagged);
+    }
+
+    private void remove(Consumer<TransactionBuilder> removal) {
+        var writing = begin();
+        removal.accept(writing);
+        var _ = commit(writing);
+    }
+
+    private void apply(Tagged<Transaction> tagged) {
         state.apply(tagged);
         clock = clock.with(tagged.last());
     }

@@ -20,7 +20,9 @@ public record TypeSteps(String name, String start, List<String> steps) {
         for (var section : List.of(sections).subList(2, sections.length)) {
             var head = section.lines().findFirst().orElseThrow().split(" \\| ", -1);
             var steps = new ArrayList<>(steps(section));
-            common.forEach(step -> steps.add(step.replace("$new", head[2])));
+            var aside = head[2].replace("$k", "$s");
+            common.forEach(
+                    step -> steps.add(step.replace("$new", head[2]).replace("$aside", aside)));
             types.add(new TypeSteps(head[0], head[1], List.copyOf(steps)));
         }
         return types;
