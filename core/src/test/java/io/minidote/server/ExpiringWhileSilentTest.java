@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What becomes of expired keys while a member is away: new ones do not pile up, and those that it
 /// may still use wait for it.
@@ -31,6 +33,9 @@ class ExpiringWhileSilentTest {
                     RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect>
             MAP = new Key<>(BUCKET, Bytes.of("map"), RecursiveResetMap.TYPE);
     private static final int SESSIONS = 50;
+
+    /// The room that a frame takes in the log beside its bytes.
+    private static final int FRAME_OVERHEAD = 192;
 
     private Cluster cluster;
     private Machine a;
@@ -61,6 +66,35 @@ class ExpiringWhileSilentTest {
         return new Change<>(
                 new Key<>(BUCKET, Bytes.of(key), Expiry.TYPE),
                 new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + millis));
+    }
+
+    /// The removal and the new value each fit into some of these logs, but not both.
+    @ParameterizedTest
+    @ValueSource(ints = {200, 250, 300, 350, 400, 450})
+    void newValueWaitsUntilTheLogAlsoHasRoomToRemoveTheExpiredOne(int room) {
+        var set = new Key<>(BUCKET, Bytes.of("k"), AddWinsSet.TYPE);
+        cluster.cutOff("b");
+        a.update(
+                new Change<>(set, new AddWinsSet.Operation.Add(List.of(Bytes.of("old")))),
+                expireIn("k", 100));
+        cluster.pass(1_000);
+        b.update(new Change<>(set, new AddWinsSet.Operation.Add(List.of(Bytes.of("new")))));
+        a.room = room;
+        a.onAction =
+                action -> {
+                    if (action instanceof Action.Append(var frame)) {
+                        a.room -= frame.bytes().length() + FRAME_OVERHEAD;
+                    }
+                };
+        cluster.heal("a", "b");
+        cluster.pass(3_000);
+        assertThat(a.room).isNotNegative();
+
+        a.room = 1 << 30;
+        cluster.heal("b");
+        cluster.settle();
+        assertThat(List.of(a, b, c))
+                .allSatisfy(it -> assertThat(it.value(set)).hasToString("[new]"));
     }
 
     private static Change<?, ?, ?> inMap(String field, Field.Change<?, ?, ?> change) {

@@ -232,21 +232,26 @@ public final class ExpiryCollector implements ExpiredKeys {
 
     /// Removes the content whose place the new values of a peer take, before they are applied: see
     /// [NewValues].
-    public void makeWayFor(Tagged<Transaction> tagged) {
+    ///
+    /// @return false if some of it may have stayed for lack of room in the log
+    public boolean makeWayFor(Tagged<Transaction> tagged) {
+        var isWhole = true;
         var now = time.expiry();
         var isLate = settings.expiring().mayLackLives(knowledge.time(), now);
         var displaced = NewValues.displaced(data.state, tagged, isLate, now);
         if (!displaced.isEmpty()) {
             var expired = displaced.stream().filter(it -> mayEmpty(it.location())).toList();
             if (!expired.isEmpty()) {
-                writer.collect(expired);
-                count(expired);
+                var removed = writer.commitUnasked(expired, TransactionBuilder::collect);
+                count(expired.subList(0, removed));
+                isWhole = removed == expired.size();
             }
         }
         var beaten = NewValues.beatenByDocuments(data.state, tagged, this::mayEmpty);
         if (!beaten.isEmpty()) {
-            var _ = writer.commitUnasked(beaten, TransactionBuilder::giveWay);
+            isWhole &= writer.commitUnasked(beaten, TransactionBuilder::giveWay) == beaten.size();
         }
+        return isWhole || data.fits(settings.limits().transactionBytes());
     }
 
     private boolean mayEmpty(Location key) {

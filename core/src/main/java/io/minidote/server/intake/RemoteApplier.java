@@ -298,8 +298,7 @@ public final class RemoteApplier {
             return false;
         }
         if (!data.fits(bytes)) {
-            logFullUntil = time.steady().plus(time.retries(3));
-            return false;
+            return dropForRoom();
         }
         if (frame.first().replica().equals(self)) {
             return false;
@@ -310,7 +309,11 @@ public final class RemoteApplier {
         }
         Receipt receipt;
         try {
-            receipt = inbox.receive(afterExpiries(arrival), this::deliver);
+            var decoded = decode(arrival);
+            if (!makeWayFor(decoded)) {
+                return dropForRoom();
+            }
+            receipt = inbox.receive(decoded, this::deliver);
         } catch (FrameReservation.Missing missing) {
             dropFor(missing);
             return false;
@@ -332,14 +335,25 @@ public final class RemoteApplier {
         return receipt == Receipt.DELIVERED || receipt == Receipt.WAITING;
     }
 
-    /// Decodes an arrival, and removes the content that has to go before its transaction.
-    private Arrival<Transaction> afterExpiries(Arrival<Transaction> arrival) {
-        var decoded =
-                arrival.read().isPresent()
-                        ? arrival
-                        : inbox.read(List.of(arrival.frame())).getFirst();
-        decoded.read().ifPresent(read -> expiries.makeWayFor(read.tagged()));
-        return decoded;
+    /// The frame is requested again.
+    private boolean dropForRoom() {
+        logFullUntil = time.steady().plus(time.retries(3));
+        return false;
+    }
+
+    private Arrival<Transaction> decode(Arrival<Transaction> arrival) {
+        return arrival.read().isPresent()
+                ? arrival
+                : inbox.read(List.of(arrival.frame())).getFirst();
+    }
+
+    /// Removes the content that has to go before a transaction.
+    ///
+    /// @return whether the log has room for both
+    private boolean makeWayFor(Arrival<Transaction> arrival) {
+        return arrival.read().isEmpty()
+                || expiries.makeWayFor(arrival.read().get().tagged())
+                        && data.fits(arrival.frame().bytes().length());
     }
 
     /// Whether there is memory for updates of other replicas. Logs a message when that changes.
