@@ -139,7 +139,13 @@ final class Years {
             var visitor = nextVisitor();
             // A spare that has yet to return with its updates is left alone.
             var isReplaceable = isMember(spare) && spare.hasNothingAside();
+            var before = List.of(hub.self(), visitor.self());
             restartSome(visitor);
+            if (!before.contains(hub.self()) && !before.contains(visitor.self())) {
+                // Both continue as new replicas after a weak sync, so neither can admit the other.
+                network.healAll();
+                await("its own admission", () -> isMember(hub), runFor);
+            }
             if (isReplaceable) {
                 replaceSpare(visitor, runFor);
             }

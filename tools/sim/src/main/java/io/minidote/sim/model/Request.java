@@ -91,6 +91,7 @@ final class Request {
                                             it.effect().equals(Replacements.Operation.WHOLE)));
         }
         if (!steps.getFirst().sawContent()
+                && hasChangedContent
                 && !execution.isInteractive()
                 && steps.stream()
                         .noneMatch(it -> it.operation() instanceof StringValue.Operation.Assign)
