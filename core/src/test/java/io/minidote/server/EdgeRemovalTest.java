@@ -212,6 +212,25 @@ class EdgeRemovalTest extends EdgeScenario {
         assertThat(members(a).remains(x.id)).isTrue();
     }
 
+    /// Only c hears x, and a, which counts the time, hears only b.
+    @Test
+    void edgeOfAnUnheardHubIsMissedOnlyWhenItFallsBehind() {
+        forgetEdgesAfter(Duration.ofSeconds(16));
+        links.connect("x", "c");
+        cluster.cut("a", "c");
+        pass(20_000);
+        var before = b.view.clock();
+        pass(10_000);
+        assertThat(b.view.clock()).as("an idle cluster writes nothing").isEqualTo(before);
+
+        links.disconnect("x");
+        pass(61_000);
+        b.update(increment(1));
+        pass(30_000);
+        assertThat(members(a).isForgotten(x.id)).isTrue();
+        assertThat(members(a).remains(y.id)).isTrue();
+    }
+
     @Test
     void neitherAMinorityNorTheTimeForgetsASiteWithSeveralEdges() {
         var first = links.add("s1", "shop", "a");

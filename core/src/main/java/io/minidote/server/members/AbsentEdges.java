@@ -7,6 +7,7 @@ import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Duty;
 import io.minidote.server.data.ReplicaOutput;
+import io.minidote.server.knowledge.Known;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
@@ -32,6 +33,9 @@ final class AbsentEdges implements Duty {
 
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
+    /// The greetings within which the report of a connected edge arrives through other hubs.
+    private static final int DETOUR = 60;
+
     /// A look ends absences, then records the time of the others, and then forgets edges.
     private enum Step {
         END,
@@ -41,6 +45,7 @@ final class AbsentEdges implements Duty {
 
     private final Presence peers;
     private final Times time;
+    private final Known knowledge;
     private final Contents data;
     private final ReplicaOutput output;
 
@@ -60,8 +65,14 @@ final class AbsentEdges implements Duty {
     private final Deque<ReplicaId> missed = new ArrayDeque<>();
 
     AbsentEdges(
-            Settings settings, Presence peers, Times time, Contents data, ReplicaOutput output) {
+            Settings settings,
+            Presence peers,
+            Times time,
+            Known knowledge,
+            Contents data,
+            ReplicaOutput output) {
         this.peers = peers;
+        this.knowledge = knowledge;
         this.time = time;
         this.data = data;
         this.output = output;
@@ -174,6 +185,21 @@ final class AbsentEdges implements Duty {
         var membership = data.membership();
         return membership.remains(edge)
                 && !peers.isAlive(edge)
-                && membership.siteOf(edge).stream().allMatch(it -> it.name().equals(edge.name()));
+                && membership.siteOf(edge).stream().allMatch(it -> it.name().equals(edge.name()))
+                && (hearsEachLivingHub() || read().has(edge::equals) || trails(edge));
+    }
+
+    /// Any other hub may be the uplink of an edge, and its reports don't arrive here.
+    private boolean hearsEachLivingHub() {
+        return data.membership().hubs().stream()
+                .allMatch(hub -> peers.hears(hub) || !peers.isAlive(hub));
+    }
+
+    /// Whether an edge lacks updates, and its report is older than a detour explains.
+    private boolean trails(ReplicaId edge) {
+        var report = knowledge.wholeReportOf(edge);
+        return !report.clock().covers(data.delivered())
+                && time.last().millis() - report.time().millis()
+                        > time.greetings(DETOUR).toMillis();
     }
 }

@@ -137,7 +137,7 @@ public final class Members implements Admissions {
                         writer,
                         leaves,
                         accusations);
-        absentEdges = new AbsentEdges(settings, peers, time, data, output);
+        absentEdges = new AbsentEdges(settings, peers, time, knowledge, data, output);
         site = new SiteAnnouncement(self, peers, data, copies);
         folds = new FoldHandler(life, peers, time, knowledge, data, exchange, merges, writer);
         upgrades = new UpgradeHandler(self, settings, life, peers, data, output, writer);
