@@ -12,6 +12,7 @@ import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.server.Cluster.Machine;
+import io.minidote.server.life.Obstacle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -129,8 +130,40 @@ class EdgeAdmissionTest extends EdgeScenario {
         }
         cluster.introduce("a", "b", "c");
         pass(10_000);
+        assertThat(progress(a)).startsWith("waiting up to 90 s for an edge");
+        pass(85_000);
 
         assertThat(List.of(a, b, c)).allMatch(hub -> hub.replica.serves());
+    }
+
+    @Test
+    void hubsThatAllLostStableUpdatesFetchThemFromAnEdge() {
+        var hubs = List.of(a, b, c);
+        var kept = hubs.stream().map(hub -> hub.log.size()).toList();
+        var reports = hubs.stream().map(hub -> hub.reports).toList();
+        b.update(increment(1));
+        x.update(increment(2));
+        pass(3_000);
+        assertThat(x.replica.status().stable()).isEqualTo(x.view.clock());
+        links.disconnect("x");
+        for (var i = 0; i < hubs.size(); i++) {
+            var hub = hubs.get(i);
+            hub.log.subList(kept.get(i), hub.log.size()).clear();
+            hub.reports = reports.get(i);
+            hub.restartAs(new ReplicaId(hub.id.name(), 70));
+        }
+        cluster.introduce("a", "b", "c");
+        pass(55_000);
+        assertThat(hubs)
+                .filteredOn(hub -> hub.replica.permits().has(Obstacle.AWAITS_EDGE))
+                .containsExactly(a);
+        links.connect("x", "a");
+        pass(15_000);
+
+        assertThat(x.startOver).isFalse();
+        assertThat(hubs).allMatch(hub -> hub.replica.serves());
+        assertThat(List.of(a, b, c, x))
+                .allSatisfy(it -> assertThat(it.value(COUNTER)).hasToString("3"));
     }
 
     @Test

@@ -240,7 +240,9 @@ final class PeerReceiver implements Link.Receiver {
         if (node.failover.isForgotten()) {
             return Optional.of("was forgotten");
         }
-        return node.isComplete() ? Optional.empty() : Optional.of("is loading");
+        return node.isComplete() || node.failover.awaitsEdge()
+                ? Optional.empty()
+                : Optional.of("is loading");
     }
 
     @Override

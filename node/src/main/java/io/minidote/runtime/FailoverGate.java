@@ -379,6 +379,11 @@ public final class FailoverGate implements Failover {
         epoch.incrementAndGet();
     }
 
+    /// Whether this hub takes edges although it is not complete.
+    public boolean awaitsEdge() {
+        return permits.has(Obstacle.AWAITS_EDGE);
+    }
+
     /// Takes the permits of the replica after a step whose view is published.
     void follow(Permits latest) {
         if (latest.equals(permits) && !wasFrozen) {

@@ -242,6 +242,28 @@ class EdgeNodeTest {
     }
 
     @Test
+    void restoredHubFetchesItsLaterWritesFromAnEdge() throws IOException {
+        var first = open(hub());
+        var x = open(edge());
+        var replica = x.storage().replica();
+        first.close();
+        copy(folder.resolve("a"), folder.resolve("image"));
+        var original = open(hub());
+        added(original, "later");
+        awaitElements(x, "later");
+        original.close();
+
+        var a =
+                open(
+                        hub().with(Setting.DATA_DIR, folder.resolve("image"))
+                                .with(Setting.NEW_REPLICA, true));
+        assertThat(elements(a)).containsExactly("later");
+        added(a, "restored");
+        awaitElements(x, "later", "restored");
+        assertThat(x.storage().replica()).isEqualTo(replica);
+    }
+
+    @Test
     void dataOfAnotherRoleNeedsANewReplica() throws IOException {
         var a = open(hub());
         var x = open(edge());

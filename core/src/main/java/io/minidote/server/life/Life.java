@@ -123,6 +123,7 @@ public final class Life implements LifeState {
                 stage instanceof Stage.Leaving leaving
                         ? new Stage.Leaving(leaving.request(), next)
                         : Stage.of(next);
+        awaitingEdge(false);
         step(next == Phase.COMPLETE ? "complete" : "joining the cluster");
         return true;
     }
@@ -275,6 +276,10 @@ public final class Life implements LifeState {
     /// Clients are refused while the archived writes of the node are reissued.
     public void reissuing(boolean isRunning) {
         report(Obstacle.REISSUING, isRunning);
+    }
+
+    public void awaitingEdge(boolean isWaiting) {
+        report(Obstacle.AWAITS_EDGE, isWaiting);
     }
 
     public void troubled(boolean isTroubled) {

@@ -33,6 +33,9 @@ public enum Obstacle {
     /// The published view does not name this replica as a member.
     NOT_JOINED,
 
+    /// No hub is complete, and this one takes edges, to fetch what the hubs have lost.
+    AWAITS_EDGE,
+
     /// The working state does not name this replica as a remaining member.
     NOT_REMAINING,
 

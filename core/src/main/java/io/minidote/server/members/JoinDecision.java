@@ -1,6 +1,7 @@
 package io.minidote.server.members;
 
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
@@ -11,12 +12,14 @@ import io.minidote.replica.Settings;
 import io.minidote.server.peers.Greeted;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.peers.Silence;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Decides how an incomplete replica becomes a member: whether it waits, asks a member, or founds a
 /// cluster.
@@ -29,14 +32,17 @@ import java.util.TreeSet;
 ///   replicas to expect, it takes the first names it hears as its list of peers.
 /// - *It has started over:* a cluster exists, so it founds none, and no peer founds one with it.
 /// - *It has data and no peer is complete,* because all lost the end of their logs at once: the
-///   lowest name continues when it has all that the others have.
+///   lowest name continues when it has all that the others have. It first listens for an edge,
+///   which may have stable events that all hubs have lost.
 ///
-/// Only hubs count in all of this. An edge asks a complete hub, and otherwise waits.
+/// Otherwise only hubs count. An edge asks a complete hub, and otherwise waits.
 public final class JoinDecision {
 
     /// The next step of this replica towards the cluster.
     public sealed interface Step {
         record Wait(String why) implements Step {}
+
+        record AwaitEdge() implements Step {}
 
         record FoundCluster() implements Step {}
 
@@ -75,11 +81,17 @@ public final class JoinDecision {
     private Optional<String> refusal = Optional.empty();
     private int attempts;
 
+    private final ExchangeLimits limits;
+
+    /// The time at which all hubs were first heard, and none was complete.
+    private @Nullable Instant hubsMet;
+
     public JoinDecision(ReplicaId self, Settings settings, Presence peers) {
         this.self = self;
         this.peers = peers;
         role = settings.role();
         seeds = settings.seeds();
+        limits = settings.limits();
         startedOver = settings.startedOver();
         nearDonors = new NearDonors(self, Silence.ABSENT.length(settings.limits()));
         names = new TreeSet<>(settings.peers());
@@ -173,7 +185,7 @@ public final class JoinDecision {
         if (role.isEdge()) {
             return new Step.Wait("waiting for a hub: only a hub admits an edge");
         }
-        return phase == Phase.EMPTY ? found() : continueWithoutMember(clock, membership);
+        return phase == Phase.EMPTY ? found() : continueWithoutMember(clock, membership, now);
     }
 
     private List<Greeted> heardIn(long cluster, Phase phase) {
@@ -252,7 +264,7 @@ public final class JoinDecision {
     /// Continues without a complete member: only when every replica that could be one has reported
     /// that it is not. A log that lost its end may have lost the joins of others with it, so the
     /// configured names count too.
-    private Step continueWithoutMember(VectorClock clock, Membership membership) {
+    private Step continueWithoutMember(VectorClock clock, Membership membership, Instant now) {
         if (isAlone) {
             return new Step.JoinAlone();
         }
@@ -265,6 +277,7 @@ public final class JoinDecision {
             return new Step.Wait(
                     "waiting for a complete member, or to hear from " + String.join(", ", missing));
         }
+        hubsMet = hubsMet == null ? now : hubsMet;
         var alike = heardIn(membership.cluster(), Phase.JOINING);
         for (var each : alike) {
             if (!clock.covers(each.hello().clock())) {
@@ -275,9 +288,24 @@ public final class JoinDecision {
         for (var each : alike) {
             lowest = lowest.compareTo(each.from().name()) < 0 ? lowest : each.from().name();
         }
-        return lowest.equals(self.name())
-                ? new Step.JoinAlone()
-                : new Step.Wait("waiting for " + lowest + " to go on");
+        if (!lowest.equals(self.name())) {
+            return new Step.Wait("waiting for " + lowest + " to go on");
+        }
+        return awaitsEdge(clock, membership, Duration.between(hubsMet, now))
+                ? new Step.AwaitEdge()
+                : new Step.JoinAlone();
+    }
+
+    /// An edge refuses updates that lack its stable events. Each edge has all events that are
+    /// stable anywhere, so one is enough. An edge with a network calls within a minute, but all may
+    /// be absent for weeks.
+    private boolean awaitsEdge(VectorClock clock, Membership membership, Duration waited) {
+        var edges = membership.edges().keySet().stream().filter(membership::remains).toList();
+        return !edges.isEmpty()
+                && edges.stream()
+                        .flatMap(edge -> peers.greetedWith(edge).stream())
+                        .noneMatch(clock::covers)
+                && waited.compareTo(Silence.LOST.length(limits)) < 0;
     }
 
     private List<String> missing(Iterable<String> names) {

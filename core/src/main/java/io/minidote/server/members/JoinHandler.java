@@ -130,13 +130,19 @@ final class JoinHandler implements Duty {
         if (life.phaseOf(data.membership()) != life.phase()) {
             return; // this replica's founding or join is not on disk yet
         }
-        switch (joinDecision.step(
-                life.phase(),
-                data.delivered(),
-                data.membership(),
-                exchange.fetcher().takesState(),
-                time.steady())) {
+        var step =
+                joinDecision.step(
+                        life.phase(),
+                        data.delivered(),
+                        data.membership(),
+                        exchange.fetcher().takesState(),
+                        time.steady());
+        life.awaitingEdge(step instanceof JoinDecision.Step.AwaitEdge);
+        switch (step) {
             case JoinDecision.Step.Wait(var why) -> life.step(why);
+            case JoinDecision.Step.AwaitEdge() ->
+                    life.step(
+                            "waiting up to 90 s for an edge, which may have updates that the hubs have lost");
             case JoinDecision.Step.FoundCluster() -> {
                 life.step("founding the cluster");
                 own = new Transaction.Founded(settings.freshCluster());

@@ -6,6 +6,7 @@ import io.minidote.broadcast.Inflow;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
 import java.time.Duration;
 import java.time.Instant;
@@ -556,6 +557,11 @@ public final class Peers implements Presence {
                 .flatMap(node -> Stream.ofNullable(node.greeting))
                 .filter(greeting -> !greeting.hello().role().isEdge())
                 .toList();
+    }
+
+    @Override
+    public Optional<VectorClock> greetedWith(ReplicaId replica) {
+        return greetingOf(replica).map(it -> it.hello().clock());
     }
 
     @Override

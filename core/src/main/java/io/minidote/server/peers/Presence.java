@@ -2,6 +2,7 @@ package io.minidote.server.peers;
 
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,9 @@ public interface Presence extends Roles {
 
     /// The latest greetings of the hubs that are not absent, in the order of their names.
     List<Greeted> greetingsOfHubs();
+
+    /// The clock in the latest greeting of a replica that is not absent.
+    Optional<VectorClock> greetedWith(ReplicaId replica);
 
     /// The replica that has greeted last under a name.
     Optional<ReplicaId> replicaOf(String name);

@@ -333,7 +333,10 @@ final class Network {
         @Override
         public List<String> servingHubs() {
             return nodes.values().stream()
-                    .filter(it -> !it.isEdge() && it.published().membership().remains(it.self()))
+                    .filter(it ->
+                            !it.isEdge()
+                                    && (it.published().membership().remains(it.self())
+                                            || it.awaitsEdge()))
                     .filter(it -> !it.awaitsItsRemoval())
                     .map(SimulatedNode::name)
                     .toList();

@@ -13,6 +13,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.server.life.Ending;
 import io.minidote.server.life.NodeLife;
+import io.minidote.server.life.Obstacle;
 import io.minidote.server.life.Permits;
 import io.minidote.server.life.Start;
 import io.minidote.server.life.UpdateFailed;
@@ -543,6 +544,10 @@ final class RunningNode {
         run.tally.add(Count.RELOADED_WITHOUT_ROOM);
         node.life().lackRoom(adopt, node.clock().now());
         return false;
+    }
+
+    boolean awaitsEdge() {
+        return permits.has(Obstacle.AWAITS_EDGE);
     }
 
     private void followPermits() {

@@ -596,6 +596,10 @@ final class SimulatedNode {
                 }));
     }
 
+    boolean awaitsEdge() {
+        return running.filter(RunningNode::awaitsEdge).isPresent();
+    }
+
     boolean awaitsItsRemoval() {
         return running.filter(it -> it.isForgotten).isPresent();
     }
