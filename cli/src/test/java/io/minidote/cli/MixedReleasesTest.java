@@ -253,6 +253,7 @@ class MixedReleasesTest {
                         "which the release can't prove",
                         "script.timeout",
                         "60s");
+        settings.put("log.segment.bytes", "64MiB"); // the default: the samples have large values
         upgraded.put(index, NodeInTest.serving(place.data(), settings));
         members.add(index);
         awaitWrites();

@@ -130,7 +130,7 @@ public final class Replica {
         knowledge = new Knowledge(view.stable(), peers, this::membership, this::acknowledged);
         resources = new Resources(limits);
         watches = new Watches(settings.watches(), settings.freshCluster(), view.clock());
-        ownWrites = new OwnWrites(self, view.clock());
+        ownWrites = new OwnWrites(self, settings.isEdge(), view.clock());
         var rightsDemand = new RightsDemand(limits.retryAfter());
         var blockedUpdates = new BlockedUpdates(settings.expectingRequests());
         data =
@@ -346,6 +346,7 @@ public final class Replica {
                         exchange,
                         output,
                         copies,
+                        ownWrites,
                         history,
                         identityCheck,
                         members,

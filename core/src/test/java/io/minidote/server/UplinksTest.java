@@ -9,6 +9,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
+import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.server.Cluster.Machine;
@@ -354,6 +355,22 @@ class UplinksTest {
         pass(200);
         assertThat(status("x").edges().uplink()).isEqualTo(Optional.of(node("c").id));
         assertThat(status("x").edges().unsent()).isZero();
+    }
+
+    @Test
+    void theMarkOfANewValueIsNoUnsentUpdate() {
+        cluster.expiring = ExpirySettings.USUAL;
+        add("z", "", "a");
+        disconnect("z");
+        pass(100_000);
+        var before = node("z").view.clock().get(node("z").id);
+        hit("z");
+
+        assertThat(node("z").view.clock().get(node("z").id)).isEqualTo(before + 2);
+        assertThat(status("z").edges().unsent()).isOne();
+        connect("z", "a");
+        pass(200);
+        assertThat(status("z").edges().unsent()).isZero();
     }
 
     @Test

@@ -4,7 +4,10 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Upgrade;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 
 /// Tracks the events that contain the writes of this node's clients, under any of its replicas. A
@@ -22,9 +25,15 @@ public final class OwnWrites {
     /// The words for what their reissue waits for.
     private Optional<String> obstacle = Optional.empty();
 
+    /// At an edge: the counters of the own [remarks][Effect#isRemark] that no hub is known to have.
+    private final Deque<Long> remarks = new ArrayDeque<>();
+
+    private final boolean isEdge;
+
     /// @param saved the clock of the snapshot; each own event in it may be a write
-    public OwnWrites(ReplicaId self, VectorClock saved) {
+    public OwnWrites(ReplicaId self, boolean isEdge, VectorClock saved) {
         this.self = self;
+        this.isEdge = isEdge;
         last = saved.get(self);
     }
 
@@ -35,6 +44,24 @@ public final class OwnWrites {
                 || !effects.isEmpty() && !Upgrade.isAnnouncement(effects.getFirst().key())) {
             last = tagged.first().counter() + tagged.dots() - 1;
         }
+        if (isEdge && !effects.stream().allMatch(Effect::isRemark)) {
+            effects.stream()
+                    .filter(Effect::isRemark)
+                    .forEach(it -> remarks.add(tagged.first().counter() + it.offset()));
+        }
+    }
+
+    /// A hub has the own events up to this counter.
+    public void confirmed(long counter) {
+        while (!remarks.isEmpty() && remarks.getFirst() <= counter) {
+            remarks.removeFirst();
+        }
+    }
+
+    /// The number of unconfirmed events that are no updates of clients, but remarks on them. Those
+    /// in the snapshot of this start are unknown.
+    public int unconfirmedRemarks() {
+        return remarks.size();
     }
 
     public Optional<VectorClock> archived() {

@@ -4,6 +4,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.EdgeStatus;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.OwnWrites;
 import io.minidote.server.exchange.Exchange;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Presence;
@@ -22,6 +23,7 @@ final class EdgeVisits {
     private final Known knowledge;
     private final Contents data;
     private final Exchange exchange;
+    private final OwnWrites ownWrites;
 
     EdgeVisits(
             ReplicaId self,
@@ -29,13 +31,21 @@ final class EdgeVisits {
             Times time,
             Known knowledge,
             Contents data,
-            Exchange exchange) {
+            Exchange exchange,
+            OwnWrites ownWrites) {
         this.self = self;
         this.peers = peers;
         this.time = time;
         this.knowledge = knowledge;
         this.data = data;
         this.exchange = exchange;
+        this.ownWrites = ownWrites;
+    }
+
+    void tick() {
+        if (ownWrites.unconfirmedRemarks() > 0) {
+            ownWrites.confirmed(confirmed());
+        }
     }
 
     EdgeStatus status() {
@@ -53,19 +63,26 @@ final class EdgeVisits {
         return new EdgeStatus(Optional.empty(), Optional.empty(), 0, visits);
     }
 
-    private EdgeStatus ofEdge() {
-        var hubs = data.membership().hubs();
+    /// The number of own events that a hub has.
+    private long confirmed() {
         var shared = knowledge.stable().get(self);
-        for (var hub : hubs) {
+        for (var hub : data.membership().hubs()) {
             shared = Math.max(shared, knowledge.reported(hub).get(self));
             shared = Math.max(shared, knowledge.reportOf(hub).clock().get(self));
         }
+        return shared;
+    }
+
+    private EdgeStatus ofEdge() {
+        var confirmed = confirmed();
+        ownWrites.confirmed(confirmed);
+        var unsent = data.delivered().get(self) - confirmed - ownWrites.unconfirmedRemarks();
         return new EdgeStatus(
                 peers.uplink(),
-                hubs.stream()
+                data.membership().hubs().stream()
                         .flatMap(hub -> contactAgo(hub).stream())
                         .min(Comparator.naturalOrder()),
-                Math.max(0, data.delivered().get(self) - shared),
+                Math.max(0, unsent),
                 new TreeMap<>());
     }
 

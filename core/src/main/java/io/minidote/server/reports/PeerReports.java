@@ -13,6 +13,7 @@ import io.minidote.membership.Membership;
 import io.minidote.replica.EdgeStatus;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.OwnWrites;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.WriteCopies;
 import io.minidote.server.exchange.Exchange;
@@ -105,6 +106,7 @@ public final class PeerReports {
             Exchange exchange,
             ReplicaOutput output,
             WriteCopies copies,
+            OwnWrites ownWrites,
             OwnHistory history,
             IdentityCheck identityCheck,
             Admissions admissions,
@@ -123,7 +125,7 @@ public final class PeerReports {
         this.history = history;
         this.identityCheck = identityCheck;
         this.admissions = admissions;
-        visits = new EdgeVisits(self, peers, time, knowledge, data, exchange);
+        visits = new EdgeVisits(self, peers, time, knowledge, data, exchange, ownWrites);
         uplinks = peers.uplinks();
         forwarded = new ForwardedReports(settings, peers, knowledge, data, output);
         adopted = new AdoptedStability(self, life, peers, knowledge, data, history);
@@ -203,6 +205,7 @@ public final class PeerReports {
             relayed.ask();
             forwarded.send();
             stored.greeted();
+            visits.tick();
         }
         sites.tellOverdue();
     }
