@@ -7,8 +7,10 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Trait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -22,18 +24,35 @@ class PartitionsTest {
     /// For four times the steps. Quadratic work approaches 16; the trees grow a little deeper.
     private static final double MOST = 6.5;
 
+    /// A repeated deletion meets all concurrent updates again, so most faults show against it.
     @TestFactory
-    Stream<DynamicTest> workGrowsWithTheSteps() {
+    Stream<DynamicTest> workAgainstDeletionsGrowsWithTheSteps() {
+        return eachType(PartitionsTest::hasDeletion);
+    }
+
+    @TestFactory
+    @Tag("slow")
+    Stream<DynamicTest> workOfTheOtherPairsGrowsWithTheSteps() {
+        return eachType(pair -> !hasDeletion(pair));
+    }
+
+    private static boolean hasDeletion(Pair pair) {
+        return pair.first().endsWith("; DEL $k") || pair.second().endsWith("; DEL $k");
+    }
+
+    private static Stream<DynamicTest> eachType(Predicate<Pair> pairs) {
         var chosen = List.of(System.getProperty("minidote.types", "").split(",", -1));
         return TypeSteps.all().stream()
                 .filter(type -> chosen.contains("") || chosen.contains(type.name()))
-                .map(type -> DynamicTest.dynamicTest(type.name(), () -> check(type)));
+                .map(type -> DynamicTest.dynamicTest(type.name(), () -> check(type, pairs)));
     }
 
-    private static void check(TypeSteps type) {
+    private static void check(TypeSteps type, Predicate<Pair> chosen) {
         var partitions = new Partitions(type, Partitions.ALLOCATION);
         var slow = new ArrayList<String>();
-        for (var pair : partitions.pairs()) {
+        var pairs = partitions.pairs().stream().filter(chosen).toList();
+        assertThat(pairs).isNotEmpty();
+        for (var pair : pairs) {
             if (pair.toString().contains(System.getProperty("minidote.pair", ""))) {
                 var growth = partitions.growth(pair, FEW, 4 * FEW, 2 * MOST);
                 if (growth > MOST) {
