@@ -46,6 +46,8 @@ public final class CausalBroadcast<P> {
         REFUSED,
         /// It has not seen the stable events, so its origin has lost events that it had reported.
         UNSEEN_STABLE,
+        /// Its origin had other events under the dots that it depends on.
+        OTHER_PAST,
         MALFORMED
     }
 
@@ -58,6 +60,13 @@ public final class CausalBroadcast<P> {
     public interface History<P> {
         /// The events that each further transaction of an origin must have seen.
         VectorClock mustHaveSeen(ReplicaId origin);
+
+        /// The [Tagged#runs] of the next transaction of this replica.
+        int nextRuns(ReplicaId self);
+
+        /// Whether the next transaction of an origin depends on the very events that are delivered
+        /// here under the dots of its `after`.
+        boolean hasPastOf(Tagged<P> tagged);
 
         void taken(Tagged<P> tagged);
 
@@ -225,7 +234,7 @@ public final class CausalBroadcast<P> {
     /// Tags a transaction of this replica; [#deliver] it next.
     public Tagged<P> tag(ReplicaId self, int dots, VectorClock seen, HybridTime time, P payload) {
         var first = new Dot(self, delivered.get(self) + 1);
-        return new Tagged<>(first, dots, delivered, seen, time, payload);
+        return new Tagged<>(first, dots, delivered, seen, time, history.nextRuns(self), payload);
     }
 
     /// Delivers a transaction of this replica, or one from its log. It must be the next of its
@@ -375,6 +384,9 @@ public final class CausalBroadcast<P> {
             if (!hasSeenStable(tagged)) {
                 return Receipt.UNSEEN_STABLE;
             }
+            if (!history.hasPastOf(tagged)) {
+                return Receipt.OTHER_PAST;
+            }
             takeIn(tagged, delivery.head());
             advance(tagged, delivery.head());
             deliver.accept(delivery);
@@ -407,12 +419,13 @@ public final class CausalBroadcast<P> {
     }
 
     /// Delivers the waiting transactions that lack nothing, and then those that waited for them.
-    /// One that has not seen the stable events is dropped, and refused when it is sent again.
+    /// One that does not fit the history is dropped, and refused when it is sent again.
     public void deliverWaiting(Consumer<Delivery<P>> deliver) {
         while (!ready.isEmpty() && hasTime.getAsBoolean()) {
             var origin = ready.remove();
             var queue = queue(origin);
-            if (!hasSeenStable(queue.getFirst().tagged())) {
+            var first = queue.getFirst().tagged();
+            if (!hasSeenStable(first) || !history.hasPastOf(first)) {
                 drop(origin);
                 continue;
             }

@@ -13,8 +13,22 @@ import io.minidote.clock.VectorClock;
 ///   clock covers this one. It never decreases along one origin, and has all earlier dots of it
 /// @param seen the clock of the view on which it was made: the same as `after`, or older
 /// @param time the time of the commit
+/// @param runs a mark of the runs of other origins that `after` has entered since the previous
+///   transaction of its origin, or [#NO_NEW_RUNS], or [#UNNAMED_RUNS]
 public record Tagged<P>(
-        Dot first, int dots, VectorClock after, VectorClock seen, HybridTime time, P payload) {
+        Dot first,
+        int dots,
+        VectorClock after,
+        VectorClock seen,
+        HybridTime time,
+        int runs,
+        P payload) {
+
+    /// The transaction says nothing about the runs that it depends on.
+    public static final int UNNAMED_RUNS = 0;
+
+    /// Its dependencies continue the runs of the previous transaction's. All marks are larger.
+    public static final int NO_NEW_RUNS = 1;
 
     public Tagged {
         Invariant.check(dots >= 1, "a transaction takes at least one dot, not %s", dots);
@@ -26,12 +40,17 @@ public record Tagged<P>(
         Invariant.check(after.covers(seen), "%s saw %s, which its %s lacks", first, seen, after);
     }
 
+    public Tagged(
+            Dot first, int dots, VectorClock after, VectorClock seen, HybridTime time, P payload) {
+        this(first, dots, after, seen, time, UNNAMED_RUNS, payload);
+    }
+
     public Dot last() {
         return first.plus(dots - 1L);
     }
 
     /// The same tags with another payload.
     public <Q> Tagged<Q> with(Q payload) {
-        return new Tagged<>(first, dots, after, seen, time, payload);
+        return new Tagged<>(first, dots, after, seen, time, runs, payload);
     }
 }

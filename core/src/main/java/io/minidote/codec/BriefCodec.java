@@ -40,7 +40,7 @@ public final class BriefCodec {
             out.writeClockWithin(tagged.after(), tagged.seen());
         }
         out.writeSigned(tagged.time().packed() - before.time().packed());
-        FrameCodec.writePayload(tagged.payload(), out);
+        FrameCodec.writePayload(tagged.runs(), tagged.payload(), out);
         return new Frame(tagged.first(), tagged.dots(), out.toBytes());
     }
 
@@ -62,15 +62,7 @@ public final class BriefCodec {
                             FrameCodec.checkFollows(in, brief, before, after);
                             var seen = head % 2 == 0 ? after : in.readClockWithin(after);
                             var time = FrameCodec.readTime(in, before.time());
-                            var payload = FrameCodec.readPayload(in, brief.dots());
-                            var tagged =
-                                    new Tagged<>(
-                                            brief.first(),
-                                            brief.dots(),
-                                            after,
-                                            seen,
-                                            time,
-                                            payload);
+                            var tagged = FrameCodec.readBehindTime(brief, after, seen, time, in);
                             yield new Expansion.Whole(FrameCodec.write(tagged, before));
                         }
                     };

@@ -55,7 +55,13 @@ public final class FrameCodec {
     /// Changes with several sections. They have no request id.
     private static final int SECTIONS = 11;
 
+    /// Precedes all other kinds, with the mark of the runs that the dependencies enter.
+    private static final int NEW_RUNS = 12;
+
     private static final int JOINED_AS_EDGE = 20;
+
+    /// Added to the first kind if they enter none.
+    private static final int NO_NEW_RUNS = 128;
 
     /// Maximum length of a transaction in parts: it is decoded from one array.
     public static final int MOST_IN_PARTS = 2_000 << 20;
@@ -68,7 +74,7 @@ public final class FrameCodec {
         var self = tagged.first().replica();
         writeClocks(self, tagged.after(), tagged.seen(), before, out);
         out.writeSigned(tagged.time().packed() - before.time().packed());
-        writePayload(tagged.payload(), out);
+        writePayload(tagged.runs(), tagged.payload(), out);
         return new Frame(tagged.first(), tagged.dots(), out.toBytes());
     }
 
@@ -79,74 +85,88 @@ public final class FrameCodec {
     }
 
     /// Writes the parts that precede the kind of a transaction.
-    static void writeExtras(
-            Optional<RequestRecord> once, List<Announcement> announced, ByteWriter out) {
+    ///
+    /// @return what has to be added to that kind
+    static int writeExtras(
+            int runs, Optional<RequestRecord> once, List<Announcement> announced, ByteWriter out) {
+        var flag = runs == Tagged.NO_NEW_RUNS ? NO_NEW_RUNS : 0;
+        if (runs > Tagged.NO_NEW_RUNS) {
+            out.writeByte(NEW_RUNS);
+            out.writeVarint(runs);
+        }
         if (once.isPresent()) {
-            out.writeByte(ONCE);
+            out.writeByte(ONCE + flag);
+            flag = 0;
             out.writeBytes(once.get().request());
             out.writeBytes(once.get().answer());
         }
         if (!announced.isEmpty()) {
-            out.writeByte(ANNOUNCED);
+            out.writeByte(ANNOUNCED + flag);
+            flag = 0;
             out.writeVarint(announced.size());
             for (var each : announced) {
                 out.writeBytes(each.channel());
                 out.writeBytes(each.text());
             }
         }
+        return flag;
     }
 
-    static void writeKindOfChanges(Sections sections, ByteWriter out) {
+    static int lengthOfRuns(int runs) {
+        return runs > Tagged.NO_NEW_RUNS ? 1 + ByteWriter.length(runs) : 0;
+    }
+
+    static void writeKindOfChanges(Sections sections, int flag, ByteWriter out) {
         if (sections.size() == 1) {
-            out.writeByte(CHANGES);
+            out.writeByte(CHANGES + flag);
             return;
         }
-        out.writeByte(SECTIONS);
+        out.writeByte(SECTIONS + flag);
         out.writeVarint(sections.size() - 1);
         for (var i = 1; i < sections.size(); i++) {
             out.writeVarint(sections.start(i) - sections.start(i - 1));
         }
     }
 
-    static void writePayload(Transaction payload, CausalWriter out) {
-        writeExtras(payload.once(), payload.announced(), out);
+    static void writePayload(int runs, Transaction payload, CausalWriter out) {
+        var flag = writeExtras(runs, payload.once(), payload.announced(), out);
         switch (payload) {
             case Transaction.Changes(var effects, _, _, var sections) -> {
-                writeKindOfChanges(sections, out);
+                writeKindOfChanges(sections, flag, out);
                 writeEffects(effects, out);
             }
             case Transaction.Founded(var cluster) -> {
-                out.writeByte(FOUNDED);
+                out.writeByte(FOUNDED + flag);
                 out.writeLong(cluster);
             }
             case Transaction.Joined(var replica, var brings, var role) -> {
-                writeKind(role, JOINED, JOINED_AS_EDGE, out);
+                writeKind(role, JOINED + flag, JOINED_AS_EDGE + flag, out);
                 out.writeReplica(replica);
                 out.writeClock(brings);
             }
             case Transaction.Forgotten(var replica) -> {
-                out.writeByte(FORGOTTEN);
+                out.writeByte(FORGOTTEN + flag);
                 out.writeReplica(replica);
             }
             case Transaction.Destroyed(var replica) -> {
-                out.writeByte(DESTROYED);
+                out.writeByte(DESTROYED + flag);
                 out.writeReplica(replica);
             }
             case Transaction.Assembled(var parts) -> {
-                out.writeByte(ASSEMBLED);
+                out.writeByte(ASSEMBLED + flag);
                 out.writeVarint(parts);
             }
             case Transaction.Ceased(var upTo) -> {
-                out.writeByte(CEASED);
+                out.writeByte(CEASED + flag);
                 writeCounters(upTo, out);
             }
             case Transaction.Retired(var replica, var at) -> {
-                out.writeByte(RETIRED);
+                out.writeByte(RETIRED + flag);
                 out.writeReplica(replica);
                 out.writeVarint(at);
             }
             case Transaction.Reissued(var of, var upTo, var time, var effects, _) -> {
-                out.writeByte(AGAIN);
+                out.writeByte(AGAIN + flag);
                 out.writeReplica(of);
                 out.writeVarint(upTo);
                 out.writeTime(time);
@@ -169,13 +189,7 @@ public final class FrameCodec {
                     checkFollows(in, frame, before, after);
                     var seen = in.readClockWithin(after);
                     var time = readTime(in, before.time());
-                    return new Tagged<>(
-                            frame.first(),
-                            frame.dots(),
-                            after,
-                            seen,
-                            time,
-                            readPayload(in, frame.dots()));
+                    return readBehindTime(frame, after, seen, time, in);
                 });
     }
 
@@ -184,7 +198,7 @@ public final class FrameCodec {
         var out = new CausalWriter(128);
         out.limit(most);
         try {
-            writePayload(payload, out);
+            writePayload(Tagged.UNNAMED_RUNS, payload, out);
         } catch (ByteWriter.TooLong tooLong) {
             return Optional.empty();
         }
@@ -201,7 +215,8 @@ public final class FrameCodec {
         var whole = ByteBuffer.allocate((int) length);
         parts.forEach(part -> part.copyTo(whole));
         return Decoded.of(
-                new CausalReader(Bytes.owning(whole.array())), in -> readPayload(in, dots));
+                new CausalReader(Bytes.owning(whole.array())),
+                in -> readPayload(in.readByte(), in, dots));
     }
 
     /// Reads a frame whose predecessor no longer exists. The transaction has no clocks and no time.
@@ -232,8 +247,23 @@ public final class FrameCodec {
     private static Tagged<Transaction> readRest(
             Frame frame, VectorClock after, VectorClock seen, HybridTime time, CausalReader in) {
         in.readSigned(); // the difference of the time
-        return new Tagged<>(
-                frame.first(), frame.dots(), after, seen, time, readPayload(in, frame.dots()));
+        return readBehindTime(frame, after, seen, time, in);
+    }
+
+    static Tagged<Transaction> readBehindTime(
+            Frame frame, VectorClock after, VectorClock seen, HybridTime time, CausalReader in) {
+        var runs = Tagged.UNNAMED_RUNS;
+        if (in.skip(NEW_RUNS)) {
+            runs = (int) in.readVarint(Integer.MAX_VALUE, "the mark of runs");
+            in.require(runs > Tagged.NO_NEW_RUNS, "the mark of runs");
+        }
+        var kind = in.readByte();
+        if (runs == Tagged.UNNAMED_RUNS && kind >= NO_NEW_RUNS) {
+            runs = Tagged.NO_NEW_RUNS;
+            kind -= NO_NEW_RUNS;
+        }
+        var payload = readPayload(kind, in, frame.dots());
+        return new Tagged<>(frame.first(), frame.dots(), after, seen, time, runs, payload);
     }
 
     static void checkFollows(CausalReader in, Frame frame, Head before, VectorClock after) {
@@ -256,9 +286,8 @@ public final class FrameCodec {
         return new HybridTime(packed);
     }
 
-    static Transaction readPayload(CausalReader in, int dots) {
-        var start = in.position();
-        var kind = in.readByte();
+    private static Transaction readPayload(int kind, CausalReader in, int dots) {
+        var start = in.position() - 1;
         return switch (kind) {
             case CHANGES, AGAIN -> readEffects(kind, Optional.empty(), in, dots);
             case ONCE -> {

@@ -32,6 +32,7 @@ public final class GrowingFrame {
 
     private final Stamp start;
     private final VectorClock after;
+    private final int runs;
     private final Head before;
     private final boolean hasSections;
     private final CausalWriter out;
@@ -57,15 +58,22 @@ public final class GrowingFrame {
 
     /// @param start the stamp of the first change
     /// @param after the clock of the transaction's origin
+    /// @param runs see [Tagged#runs]
     /// @param before the origin's transaction just before this one
     /// @param hasSections whether each request gets a section of its own
     /// @param out a writer that is used only for this frame; its earlier content is dropped.
     ///   Effects share their values, so a frame may be far larger than its transaction in memory:
     ///   the writer needs a limit
     public GrowingFrame(
-            Stamp start, VectorClock after, Head before, boolean hasSections, CausalWriter out) {
+            Stamp start,
+            VectorClock after,
+            int runs,
+            Head before,
+            boolean hasSections,
+            CausalWriter out) {
         this.start = start;
         this.after = after;
+        this.runs = runs;
         this.before = before;
         this.hasSections = hasSections;
         this.out = out;
@@ -116,6 +124,7 @@ public final class GrowingFrame {
                 write(more)
                         + all
                         + ByteWriter.signedLength(time(sections) - before.time().packed())
+                        + FrameCodec.lengthOfRuns(runs)
                         + counted(announced.size() + messages.size())
                         + Math.max(1, counted(sections))
                         + ByteWriter.length(effects.size() + more.size());
@@ -209,6 +218,7 @@ public final class GrowingFrame {
                 after,
                 start.seen(),
                 new HybridTime(time(later)),
+                runs,
                 new Transaction.Changes(
                         effects, once, announced, Sections.beginningAt(starts, later)));
     }
@@ -217,8 +227,8 @@ public final class GrowingFrame {
     public Frame end(Tagged<Transaction> whole) {
         var middle = new ByteWriter(length - out.length());
         middle.writeSigned(whole.time().packed() - before.time().packed());
-        FrameCodec.writeExtras(once, announced, middle);
-        FrameCodec.writeKindOfChanges(whole.payload().sections(), middle);
+        var flag = FrameCodec.writeExtras(runs, once, announced, middle);
+        FrameCodec.writeKindOfChanges(whole.payload().sections(), flag, middle);
         middle.writeVarint(effects.size());
         return new Frame(first(), dots, out.toBytes(middleAt, middle.toBytes()));
     }

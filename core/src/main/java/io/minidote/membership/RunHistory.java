@@ -100,10 +100,15 @@ public record RunHistory(List<Run> runs) {
     public int markAt(long counter) {
         for (var i = runs.size() - 1; i >= 0; i--) {
             if (runs.get(i).from() < counter) {
-                return FIRST_RUN + 1 + Math.floorMod(runs.get(i).name(), MARKS);
+                return mark(runs.get(i).name());
             }
         }
         return runs.size() < MOST ? FIRST_RUN : PeerMessage.NO_RUN;
+    }
+
+    /// The short form of a name, or of a sum of marks. It is larger than [#FIRST_RUN].
+    public static int mark(long name) {
+        return FIRST_RUN + 1 + Math.floorMod(name, MARKS);
     }
 
     /// Whether two marks are known to stand for different runs.

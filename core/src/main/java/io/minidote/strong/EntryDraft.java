@@ -247,7 +247,14 @@ final class EntryDraft {
         var once = request.map(named -> builder.record(named, (Bytes) result, after));
         var out = new CausalWriter(128);
         out.limit(mostBytes(host));
-        var frame = new GrowingFrame(builder.start(), builder.start().seen(), head, false, out);
+        var frame =
+                new GrowingFrame(
+                        builder.start(),
+                        builder.start().seen(),
+                        Tagged.UNNAMED_RUNS,
+                        head,
+                        false,
+                        out);
         var length = frame.add(effects, once, builder.announced(), mostBytes(host));
         if (!fits((long) length + Answers.length(result))) {
             return exceeds();

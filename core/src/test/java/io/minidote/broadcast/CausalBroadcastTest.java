@@ -43,6 +43,16 @@ class CausalBroadcastTest {
                     }
 
                     @Override
+                    public int nextRuns(ReplicaId self) {
+                        return Tagged.UNNAMED_RUNS;
+                    }
+
+                    @Override
+                    public boolean hasPastOf(Tagged<String> tagged) {
+                        return true;
+                    }
+
+                    @Override
                     public void taken(Tagged<String> tagged) {}
 
                     @Override

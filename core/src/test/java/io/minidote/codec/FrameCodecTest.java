@@ -95,16 +95,33 @@ class FrameCodecTest {
                         new Transaction.Changes(List.of(), ONCE),
                         new Transaction.Changes(List.of(add(0, "x")), ONCE, NEWS),
                         new Transaction.Changes(List.of(), Optional.empty(), NEWS))) {
-            var tagged =
-                    new Tagged<Transaction>(
-                            new Dot(A, 1),
-                            1,
-                            VectorClock.EMPTY,
-                            VectorClock.EMPTY,
-                            HybridTime.ZERO,
-                            payload);
-            assertThat(read(FrameCodec.write(tagged, Head.START), Head.START)).isEqualTo(tagged);
+            for (var runs : List.of(Tagged.UNNAMED_RUNS, Tagged.NO_NEW_RUNS, 300)) {
+                var tagged = first(runs, payload);
+                assertThat(read(FrameCodec.write(tagged, Head.START), Head.START))
+                        .isEqualTo(tagged);
+            }
         }
+    }
+
+    private static Tagged<Transaction> first(int runs, Transaction payload) {
+        return new Tagged<>(
+                new Dot(A, 1),
+                1,
+                VectorClock.EMPTY,
+                VectorClock.EMPTY,
+                HybridTime.ZERO,
+                runs,
+                payload);
+    }
+
+    /// Format level 8, for ever.
+    @Test
+    void goldenBytesOfTheRunsThatATransactionDependsOn() {
+        var payload = new Transaction.Assembled(3);
+        assertThat(hex(FrameCodec.write(first(Tagged.NO_NEW_RUNS, payload), Head.START).bytes()))
+                .isEqualTo("000000" + "8a03");
+        assertThat(hex(FrameCodec.write(first(300, payload), Head.START).bytes()))
+                .isEqualTo("000000" + "0cac02" + "0a03");
     }
 
     /// Version 1, for ever: these bytes stand in logs.

@@ -39,9 +39,14 @@ class GrowingFrameTest {
     private final CausalWriter out = new CausalWriter(16);
 
     private GrowingFrame begin(boolean hasSections) {
+        return begin(hasSections, Tagged.UNNAMED_RUNS);
+    }
+
+    private GrowingFrame begin(boolean hasSections, int runs) {
         return new GrowingFrame(
                 new Stamp(new Dot(A, 5), new Dot(A, 5), AFTER, TIME),
                 AFTER,
+                runs,
                 BEFORE,
                 hasSections,
                 out);
@@ -96,7 +101,7 @@ class GrowingFrameTest {
     void knowsItsLengthWithMessagesAndSections(boolean hasSections) {
         var random = new Random(1);
         for (var round = 0; round < 20; round++) {
-            var frame = begin(hasSections);
+            var frame = begin(hasSections, List.of(Tagged.NO_NEW_RUNS, 0, 1 << 27).get(round % 3));
             for (var i = 0; i < 10 * round + 1; i++) {
                 var message =
                         new Announcement(

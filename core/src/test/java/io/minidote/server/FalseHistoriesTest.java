@@ -3,6 +3,7 @@ package io.minidote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Action;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The receivers of updates that were made on an earlier copy of a disk.
@@ -231,6 +233,62 @@ class FalseHistoriesTest extends EdgeScenario {
         assertThat(elements(a)).hasSize(4).allMatch(it -> it.startsWith("original"));
         assertThat(second.startOver).isTrue();
         assertThat(a.startOver).isFalse();
+    }
+
+    /// A hub and its peer compare while their histories agree. Then each gets other events of b.
+    private void divergeWhileConnected(boolean isCopyAtA) {
+        var restore = image(b);
+        links.disconnect("x");
+        cluster.cut("b", isCopyAtA ? "a" : "c");
+        lose(it -> it.content() instanceof PeerMessage.Pull pull && pull.origin().equals(b.id));
+        write(b, "original", 4);
+        pass(1_000);
+        cluster.isolate("b");
+        restore.run();
+        pass(4_000);
+        write(b, "copy", 2);
+        cluster.heal("b", isCopyAtA ? "a" : "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void anUpdateThatBuildsOnTheOtherHistoryIsRefused(boolean isCopyAtA, boolean waits) {
+        divergeWhileConnected(isCopyAtA);
+        var first = isCopyAtA ? c : a;
+        var second = isCopyAtA ? a : c;
+        if (waits) {
+            write(first, "first", 1);
+        }
+        pass(2_000);
+        assertThat(elements(second)).contains("copy1");
+        write(c, "later", 1);
+        pass(15_000);
+
+        assertThat(elements(second)).doesNotContain("first0");
+        assertThat(elements(a)).doesNotContain("later0");
+        assertThat(faults(a).forks())
+                .filteredOn(it -> it.peer().equals(c.id))
+                .extracting(it -> it.upTo().replica())
+                .containsExactly(b.id);
+    }
+
+    @Test
+    void aCopyTakesNoUpdateThatBuildsOnItsOriginal() {
+        var restore = image(b);
+        links.disconnect("x");
+        write(b, "original", 2);
+        pass(1_000);
+        cluster.isolate("b");
+        write(a, "after", 1);
+        restore.run();
+        pass(4_000);
+        write(b, "copy", 3);
+        loseComparisons();
+        cluster.cut.clear();
+        pass(10_000);
+
+        assertThat(elements(b)).containsExactly("copy0", "copy1", "copy2");
+        assertThat(faults(b).held()).extracting(it -> it.update().replica()).contains(a.id);
     }
 
     @Test

@@ -8,6 +8,9 @@ public enum Capability {
     SIGNED_PLACES(8),
     /// A batch of updates names the run of the update before it.
     CHAINED_BATCHES(8),
+
+    /// A transaction names the runs of the events that it depends on.
+    NAMED_RUNS(8),
     /// An edge fetches a state in place of a transaction beyond its `limit.transaction`.
     OWN_LIMITS_OF_EDGES(8),
     /// Moves in a sequence that name the places which they leave, and rotations of lists as moves.

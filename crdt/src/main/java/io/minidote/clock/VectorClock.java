@@ -219,7 +219,7 @@ public final class VectorClock {
     }
 
     /// Every replica that [#lacking] names, with how many events `other` has of it.
-    void forEachLacking(VectorClock other, ObjLongConsumer<ReplicaId> action) {
+    public void forEachLacking(VectorClock other, ObjLongConsumer<ReplicaId> action) {
         for (var i = 0; this != other && i < other.counters.length; i++) {
             if (other.counters[i] > countAt(other, i)) {
                 action.accept(other.replicas[i], other.counters[i]);

@@ -15,6 +15,8 @@ import io.minidote.transaction.Transaction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The runs of each origin, as far as its transactions are taken in here.
 ///
@@ -26,6 +28,7 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
     private final Known knowledge;
     private final Data data;
     private final Map<ReplicaId, RunHistory> cache = new HashMap<>(); // never iterated
+    private final EnteredRuns entered = new EnteredRuns();
 
     OriginRuns(Settings settings, Known knowledge, Data data) {
         this.settings = settings;
@@ -73,6 +76,61 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
                         || !Capability.CHAINED_BATCHES.isIn(settings.release().level())
                 ? VectorClock.EMPTY
                 : knowledge.stable();
+    }
+
+    @Override
+    public int nextRuns(ReplicaId self) {
+        return Capability.NAMED_RUNS.isIn(data.level())
+                ? entered.upTo(self, data.delivered())
+                : Tagged.UNNAMED_RUNS;
+    }
+
+    /// The previous transaction of its origin has passed this test. So equal marks mean equal runs
+    /// at the end of each dependency.
+    @Override
+    public boolean hasPastOf(Tagged<Transaction> tagged) {
+        if (tagged.runs() == Tagged.UNNAMED_RUNS) {
+            return true;
+        }
+        var here = entered.upTo(tagged.first().replica(), tagged.after());
+        return here == tagged.runs() || here == Tagged.UNNAMED_RUNS;
+    }
+
+    /// Sums the marks of the runs that the dependencies of an origin enter. It is used again for
+    /// each transaction, so that none allocates.
+    private final class EnteredRuns implements ObjLongConsumer<ReplicaId> {
+
+        private @Nullable ReplicaId origin;
+        private VectorClock before = VectorClock.EMPTY;
+        private boolean hasNews;
+        private boolean isKnown;
+        private long sum;
+
+        /// @param after the dependencies of the origin's next transaction
+        /// @return its [Tagged#runs]; unnamed if it has no new dependency, or a run is not known
+        int upTo(ReplicaId origin, VectorClock after) {
+            this.origin = origin;
+            before = data.head(origin).after();
+            hasNews = false;
+            isKnown = true;
+            sum = 0;
+            before.forEachLacking(after, this);
+            if (!hasNews || !isKnown) {
+                return Tagged.UNNAMED_RUNS;
+            }
+            return sum == 0 ? Tagged.NO_NEW_RUNS : RunHistory.mark(sum);
+        }
+
+        @Override
+        public void accept(ReplicaId other, long counter) {
+            if (!other.equals(origin)) {
+                var runs = of(other);
+                var mark = runs.markAt(counter);
+                hasNews = true;
+                isKnown &= mark != PeerMessage.NO_RUN;
+                sum += mark == runs.markAt(before.get(other)) ? 0 : mark;
+            }
+        }
     }
 
     @Override

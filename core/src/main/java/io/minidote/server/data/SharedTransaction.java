@@ -133,10 +133,11 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         var expiry = data.followExpiry();
         var now = view == null ? expiry : expiry.max(view.time());
         var isUnopposed = view == null && !data.hasOldView() && data.isAlone();
+        var runs = data.originRuns().nextRuns(self);
         out.limit(settings.limits().transactionBytes() + BEYOND);
         open =
                 new Open(
-                        new GrowingFrame(start, after, data.head(self), true, out),
+                        new GrowingFrame(start, after, runs, data.head(self), true, out),
                         now,
                         isUnopposed ? after.with(self, Long.MAX_VALUE) : VectorClock.EMPTY,
                         new ArrayList<>());

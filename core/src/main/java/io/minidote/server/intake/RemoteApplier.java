@@ -325,6 +325,11 @@ public final class RemoteApplier {
             }
             case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}
             case UNSEEN_STABLE -> histories.unseen(from, frame);
+            case OTHER_PAST -> {
+                // The mark does not tell whose history differs.
+                heldOrigins.otherPast(frame.first());
+                histories.compareAgain(from);
+            }
             case MALFORMED -> {
                 heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {

@@ -34,13 +34,14 @@ import java.util.function.Predicate;
 
 /// Refuses the updates that a replica has made on an earlier copy of its disk, from any sender.
 ///
-/// Such a replica uses its dots again, and writes without events that are stable here. Three rules
+/// Such a replica uses its dots again, and writes without events that are stable here. Four rules
 /// keep both out, and none has a timer:
 ///
 /// 1. A transaction has seen the receiver's stable events.
 /// 2. A batch names the run of the event before it, and the receiver has the same run there.
-/// 3. Two peers compare the last run of each origin when they meet. Otherwise each would apply the
-///    other's own updates, which build on different events under the same dots.
+/// 3. A transaction names the runs that it depends on, and the receiver has the same ones.
+/// 4. Two peers compare the last run of each origin when they meet, and when the third rule has
+///    refused a transaction. That shows whose history differs.
 ///
 /// A fetched state must pass the first two as well. After a violation the two peers are in
 /// _conflict_: they exchange no data, and tell each other so. An edge yields to its hub, and a hub
@@ -70,6 +71,9 @@ public final class FalseHistories {
 
     /// The peers whose last runs have arrived since they were last unreachable.
     private final Set<ReplicaId> compared = new TreeSet<>();
+
+    /// The peers that have to answer, even if no run is known here.
+    private final Set<ReplicaId> doubted = new TreeSet<>();
 
     private final Map<ReplicaId, Vote> votes = new TreeMap<>();
 
@@ -193,7 +197,7 @@ public final class FalseHistories {
     private void ask(ReplicaId peer) {
         if (!compared.contains(peer) && areRead()) {
             var own = lastRuns(true);
-            if (own.marks().isEmpty()) {
+            if (own.marks().isEmpty() && !doubted.contains(peer)) {
                 compared.add(peer);
             } else {
                 output.send(peer.name(), own);
@@ -204,6 +208,7 @@ public final class FalseHistories {
     /// The data of a peer may have changed since the last comparison.
     public void compareAgain(ReplicaId peer) {
         compared.remove(peer);
+        doubted.add(peer);
         ask(peer);
     }
 
@@ -246,6 +251,7 @@ public final class FalseHistories {
             output.send(peer.name(), lastRuns(false));
         } else {
             compared.add(peer);
+            doubted.remove(peer);
         }
     }
 
@@ -358,6 +364,7 @@ public final class FalseHistories {
         var heard = peers.heard();
         compared.removeIf(peer ->
                 !heard.contains(peer) || hasOtherHashes.test(peer) && !conflicts.contains(peer));
+        doubted.retainAll(heard);
         votes.values().removeIf(vote -> hasLapsed(vote.at()));
         conflicts.removeIf(each ->
                 !isHeard(each.getKey())

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The origins whose next update can't be decoded or applied.
+/// The origins whose next update can't be decoded or applied, or depends on another history.
 ///
 /// Such an update is never skipped: replicas would differ. It stays undelivered, so causal delivery
 /// holds back all that depends on it. The hold ends when the update has arrived in another way, or
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class HeldOrigins {
 
     /// A faulty peer can invent any number of origins.
-    private static final int MOST_MALFORMED = 64;
+    private static final int MOST_REFUSED = 64;
 
     private final Contents data;
     private final Inbox inbox;
 
-    /// Each further copy of these is decoded again: a relay may have damaged the last one.
-    private final Map<ReplicaId, Faults.Held> malformed = new TreeMap<>();
+    /// Each further copy of these is judged again: a relay may have damaged the last one.
+    private final Map<ReplicaId, Faults.Held> refused = new TreeMap<>();
 
     /// These are refused, because each attempt costs a recovery.
     private final Map<ReplicaId, Faults.Held> failed = new TreeMap<>();
@@ -42,9 +42,18 @@ public final class HeldOrigins {
 
     /// The broadcast has just refused a frame of this origin as malformed.
     public void malformed(ReplicaId origin) {
-        if (malformed.size() < MOST_MALFORMED) {
-            var next = new Dot(origin, inbox.tail(origin).counter() + 1);
-            malformed.put(origin, new Faults.Held(next, "can't be decoded: " + inbox.malformed()));
+        var next = new Dot(origin, inbox.tail(origin).counter() + 1);
+        refuse(new Faults.Held(next, "can't be decoded: " + inbox.malformed()));
+    }
+
+    /// The broadcast has just refused an update that depends on another history.
+    public void otherPast(Dot update) {
+        refuse(new Faults.Held(update, "builds on other updates than this node has", true));
+    }
+
+    private void refuse(Faults.Held held) {
+        if (refused.size() < MOST_REFUSED) {
+            refused.put(held.update().replica(), held);
         }
     }
 
@@ -57,8 +66,10 @@ public final class HeldOrigins {
         return held == null || !held.update().equals(tagged.first());
     }
 
+    /// Whether an origin's own state has the result of a bad update. An update of another history
+    /// is not bad, and a state shows whose history that is.
     public boolean contains(ReplicaId origin) {
-        return all().stream().anyMatch(held -> held.update().replica().equals(origin));
+        return all().stream().anyMatch(held -> !held.isOfCopy() && held.update().replica().equals(origin));
     }
 
     void poison(Bytes key) {
@@ -76,9 +87,9 @@ public final class HeldOrigins {
     }
 
     List<Faults.Held> all() {
-        malformed.values().removeIf(this::isOver);
+        refused.values().removeIf(this::isOver);
         failed.values().removeIf(this::isOver);
-        var all = new TreeMap<>(malformed);
+        var all = new TreeMap<>(refused);
         all.putAll(failed);
         return List.copyOf(all.values());
     }

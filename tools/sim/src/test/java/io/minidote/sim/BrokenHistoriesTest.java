@@ -13,6 +13,7 @@ import io.minidote.sim.BrokenReplicas.Search;
 import io.minidote.sim.Forks.Script;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
+import java.util.HashMap;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -93,12 +94,19 @@ class BrokenHistoriesTest {
                                 }));
     }
 
+    /// A comparison arrives only after its sender has long stood still. The conflict may need it
+    /// for its end: no batch answers a request that begins inside a transaction.
     @Test
     void theRunsOfBatchesSufficeToKeepReusedDotsOut() {
+        var repeats = new HashMap<PeerMessage, Integer>();
         var result =
                 Simulation.run(
                         run(Script.NEIGHBOUR, 0),
-                        receiving(BrokenHistoriesTest::withoutLastRuns),
+                        receiving(message ->
+                                message instanceof PeerMessage.LastRuns
+                                                && repeats.merge(message, 1, Integer::sum) < 100
+                                        ? withoutLastRuns(message)
+                                        : message),
                         Checkers.all().stream().filter(Checker::judgesForks).toList());
         assertThat(result.failure()).as(result.report()).isEmpty();
     }
