@@ -10,6 +10,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.ChunkResult;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.membership.RunHistory;
+import io.minidote.membership.RunRecords;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Input;
 import io.minidote.replica.MergePlan;
@@ -23,8 +27,10 @@ import io.minidote.state.View;
 import io.minidote.store.Layout;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -158,6 +164,25 @@ public final class InPlaceMerge {
         }
     }
 
+    /// Refuses a state that has other events than this replica under the same dots.
+    ///
+    /// @param slots gives the donor's keys in the bucket of the runs
+    private void checkRuns(Function<Bytes, Slot> slots) {
+        plan.runs()
+                .forEach((last, mark) -> {
+                    var slot = slots.apply(RunHistory.key(last.replica()).key());
+                    var runs =
+                            RunRecords.runs(
+                                    slot.get(AddWinsSet.TYPE),
+                                    slot.get(LastWriterWinsRegister.TYPE));
+                    if (RunHistory.differ(mark, runs.markAt(last.counter()))) {
+                        throw new MergeRefused(
+                                MergeRefused.Kind.INPUT,
+                                "it has another history of " + last.replica());
+                    }
+                });
+    }
+
     // --- the replay
 
     private SavedState loadTheirs() {
@@ -177,6 +202,7 @@ public final class InPlaceMerge {
     /// @param peak the weight beyond which the frames may not make the data grow on the way
     private Result replay(long peak) {
         var theirs = loadTheirs();
+        checkRuns(key -> theirs.view().objects().slot(Upgrade.BUCKET, key));
         delivered = plan.theirs();
         var lost = plan.lost().copy(() -> delivered);
         var objects =
@@ -274,9 +300,13 @@ public final class InPlaceMerge {
         var keyMerge = new KeyMerge(Optional.of(lost), plan.theirs(), fits);
         var objects = Objects.in(layout);
         var fragments = plan.fragments();
+        var announced = new HashMap<Bytes, Slot>(); // never iterated
         for (var at = first(mine, theirs); at != null; at = first(mine, theirs)) {
             var own = mine.take(at);
             var others = theirs.take(at);
+            if (at.bucket().equals(Upgrade.BUCKET)) {
+                announced.putAll(others);
+            }
             others.keySet().forEach(key -> own.putIfAbsent(key, Slot.EMPTY));
             for (var each : own.entrySet()) {
                 var location = new Location(at.bucket(), each.getKey());
@@ -293,6 +323,7 @@ public final class InPlaceMerge {
             }
             checkWeight(objects.weight());
         }
+        checkRuns(key -> announced.getOrDefault(key, Slot.EMPTY));
         keyMerge.recordLost();
         return new Result(
                 saved(objects.build(), theirs.answers()),

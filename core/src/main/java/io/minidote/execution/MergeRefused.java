@@ -13,7 +13,7 @@ public final class MergeRefused extends RuntimeException {
         WEIGHT,
         /// The process has no memory for this way to merge.
         ROOM,
-        /// A file or a part of the log is missing or malformed.
+        /// A file or a part of the log is missing or malformed, or the histories differ.
         INPUT
     }
 

@@ -116,6 +116,12 @@ public record RunHistory(List<Run> runs) {
         return mark != other && mark != PeerMessage.NO_RUN && other != PeerMessage.NO_RUN;
     }
 
+    /// Whether both lists reach back to a common run, so that [#common] is exact.
+    public boolean meets(RunHistory other) {
+        return runs.stream().anyMatch(other.runs::contains)
+                || runs.size() < MOST && other.runs.size() < MOST;
+    }
+
     /// The number of events that two histories with these runs have in common, if both are longer.
     public long common(RunHistory other) {
         for (var i = runs.size() - 1; i >= 0; i--) {

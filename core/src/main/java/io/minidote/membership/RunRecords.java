@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.membership.RunHistory.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,6 +59,11 @@ public final class RunRecords {
     /// @param events the number of all events that the replica has before the run
     public static Bytes element(Run run, long events) {
         return Bytes.of("%016x %d %d".formatted(run.name(), run.from(), events));
+    }
+
+    /// All runs of a replica that some data has.
+    public static RunHistory runs(AddWinsSet records, LastWriterWinsRegister latest) {
+        return new RunRecords(records).with(RunHistory.read(latest.value()));
     }
 
     /// All known runs. Stored data may have runs without a record, which are only in `latest`.

@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mine the clock of the replica
 /// @param theirs the clock of the donor's state
 /// @param theirBytes the size of its file
+/// @param runs the marks of the replica's runs, at the last common event of each origin
 /// @param header the merged state without objects, and without the donor's answers
 /// @param mostWeight the limit of the merged data
 /// @param lost the replica's lost writes so far
@@ -25,6 +27,7 @@ public record MergePlan(
         VectorClock mine,
         VectorClock theirs,
         long theirBytes,
+        Map<Dot, Integer> runs,
         Folds.OfMerge folds,
         SavedState header,
         Settings settings,

@@ -3,16 +3,20 @@ package io.minidote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Machine;
+import io.minidote.store.Layout;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,8 +295,35 @@ class FalseHistoriesTest extends EdgeScenario {
         assertThat(faults(b).held()).extracting(it -> it.update().replica()).contains(a.id);
     }
 
+    /// The comparison before the pause may be out of date, or its donor may have stopped. The merge
+    /// tries both of its ways.
     @Test
-    void aCopyFromTheTimeBeforeTheFirstJoinIsNoticed() {
+    void aMergeInPlaceTakesNoOtherRun() {
+        var hasRoom = new AtomicBoolean(true);
+        cluster.layout = Layout.TINY.within(_ -> hasRoom.get());
+        start(a);
+        reachDifferentMembers(3, 9);
+        write(a, "a", 1);
+        c.prune();
+        lose(it -> it.content().getClass().getSimpleName().matches("LastRuns|Updates"));
+        a.step(new Input.Disconnected("b"));
+        hasRoom.set(false);
+        cluster.heal("a", "c");
+        for (var i = 0; i < 120 && actions(a, Action.MergeInPlace.class).isEmpty(); i++) {
+            pass(500);
+            var stale = new PeerMessage.LastRuns(false, VectorClock.EMPTY, new TreeMap<>());
+            a.step(new Input.Received(new Envelope(c.id, a.view.membership().cluster(), stale)));
+        }
+        pass(500);
+
+        assertThat(actions(a, Action.MergeInPlace.class)).isNotEmpty();
+        assertThat(elements(a)).containsExactly("a0", "original0", "original1", "original2");
+    }
+
+    /// The events of a lone member are stable at once, also those of a copy after a further start.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyFromTheTimeBeforeTheFirstJoinIsNoticed(boolean hasWrittenAlone) {
         var single = new Cluster("a");
         single.settle();
         var hub = single.machine("a");
@@ -309,7 +340,12 @@ class FalseHistoriesTest extends EdgeScenario {
         hub.atStart = List.of(new Input.CheckIdentity(Duration.ofSeconds(3)));
         hub.restart();
         write(hub, "copy", 1);
-
+        if (hasWrittenAlone) {
+            single.pass(1_000);
+            hub.prune();
+            hub.restart();
+            write(hub, "later", 1);
+        }
         single.cut.clear();
         single.settle();
         assertThat(actions(hub, Action.StartOver.class))

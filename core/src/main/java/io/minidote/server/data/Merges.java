@@ -1,5 +1,6 @@
 package io.minidote.server.data;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
@@ -11,6 +12,8 @@ import io.minidote.server.time.Time;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +67,18 @@ public final class Merges {
         var own = data.saved();
         data.outbox.timeMarker.beforeMergeInPlace();
         return own;
+    }
+
+    /// The marks of the runs here, at the last event of each origin that a state has too.
+    public Map<Dot, Integer> commonRuns(VectorClock theirs) {
+        var marks = new LinkedHashMap<Dot, Integer>();
+        data.delivered()
+                .meet(theirs)
+                .forEach((origin, counter) ->
+                        marks.put(
+                                new Dot(origin, counter),
+                                data.originRuns().markAt(origin, counter)));
+        return marks;
     }
 
     /// A list for the writes that such a merge makes lose.

@@ -61,8 +61,7 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
 
     private RunHistory read(ReplicaId origin) {
         var runs =
-                new RunRecords(data.get(RunRecords.key(origin)))
-                        .with(RunHistory.read(data.get(RunHistory.key(origin)).value()));
+                RunRecords.runs(data.get(RunRecords.key(origin)), data.get(RunHistory.key(origin)));
         for (var waiting : data.broadcast.waitingOf(origin)) {
             runs = announced(waiting).map(runs::and).orElse(runs);
         }

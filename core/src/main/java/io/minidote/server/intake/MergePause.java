@@ -207,6 +207,7 @@ final class MergePause {
                 clock,
                 other.clock(),
                 exchange.fetcher().fileBytes(),
+                merges.commonRuns(other.clock()),
                 data.folds().ofMerge(mine.stable(), other.stable()),
                 new SavedState(own.appends() + 1, view, heads, own.time(), chains.ends()),
                 settings,

@@ -158,9 +158,11 @@ public final class FalseHistories {
     }
 
     private boolean hasOtherRun(SavedState theirs, ReplicaId origin, long counter) {
-        var latest = RunHistory.read(theirs.view().read(RunHistory.key(origin)).value());
-        var mark = records(theirs, origin).with(latest).markAt(counter);
-        return originRuns.contradicts(origin, counter, mark);
+        var view = theirs.view();
+        var runs =
+                RunRecords.runs(
+                        view.read(RunRecords.key(origin)), view.read(RunHistory.key(origin)));
+        return originRuns.contradicts(origin, counter, runs.markAt(counter));
     }
 
     private static RunRecords records(SavedState theirs, ReplicaId origin) {

@@ -69,7 +69,8 @@ public final class HeldOrigins {
     /// Whether an origin's own state has the result of a bad update. An update of another history
     /// is not bad, and a state shows whose history that is.
     public boolean contains(ReplicaId origin) {
-        return all().stream().anyMatch(held -> !held.isOfCopy() && held.update().replica().equals(origin));
+        return all().stream()
+                .anyMatch(held -> !held.isOfCopy() && held.update().replica().equals(origin));
     }
 
     void poison(Bytes key) {

@@ -108,7 +108,7 @@ public final class IdentityHandler {
             return;
         }
         var own = data.delivered().get(self);
-        var common = history.commonWith(RunHistory.read(theirs.runs()));
+        var common = history.commonWith(member, RunHistory.read(theirs.runs()));
         if (own > common && theirs.count() > common) {
             fork(
                     member,
@@ -154,7 +154,8 @@ public final class IdentityHandler {
             }
             return;
         }
-        var common = Math.min(claim.count(), history.commonWith(RunHistory.read(claim.runs())));
+        var common =
+                Math.min(claim.count(), history.commonWith(peer, RunHistory.read(claim.runs())));
         if (data.delivered().get(self) > common) {
             fork(peer, common, "it refuses the updates of this replica", why);
         }

@@ -73,9 +73,13 @@ public final class OwnHistory {
     }
 
     /// The number of own events that this replica shares with data that has these runs of it, if
-    /// both have more.
-    long commonWith(RunHistory theirs) {
-        return Math.max(runRecords().with(runs()).common(theirs), identityCheck.stableAtStart());
+    /// both have more. The runs tell it, unless the last common one is dropped. Then a member has
+    /// at least the stable events. Another peer may have joined the original of this data.
+    long commonWith(ReplicaId peer, RunHistory theirs) {
+        var own = runRecords().with(runs());
+        return own.meets(theirs) || !data.membership().contains(peer)
+                ? own.common(theirs)
+                : Math.max(own.common(theirs), identityCheck.stableAtStart());
     }
 
     /// A peer of this cluster has greeted with its clock.
