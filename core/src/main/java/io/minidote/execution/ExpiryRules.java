@@ -233,7 +233,8 @@ final class ExpiryRules {
                 : object.at(operation, time);
     }
 
-    /// Removes only expired content, and lives that are left over.
+    /// Removes only expired content, and lives that are left over. The life of a key outlasts its
+    /// fields, because other members may still see some: see [Leftovers].
     void collect(List<Expired> expired) {
         collects = true;
         var fields = new LinkedHashMap<Location, List<Field<?, ?, ?>>>();
@@ -249,12 +250,12 @@ final class ExpiryRules {
         fields.forEach((location, gone) -> {
             var key = keys.open(location.bucket(), location.key());
             key.isBegun = true;
+            key.lifeStays = true;
             var _ =
                     keys.change(
                             key,
                             RecursiveResetMap.TYPE,
                             new RecursiveResetMap.Operation.Remove(gone));
-            forgetIfEmpty(key);
         });
     }
 
@@ -448,7 +449,7 @@ final class ExpiryRules {
     /// content. If the key has expired, and only objects that never expire are left, the change
     /// does not bring back the others.
     void end(OpenKey key) {
-        if (key.staysExpired) {
+        if (key.lifeStays) {
             return;
         }
         if (key.isBegun) {

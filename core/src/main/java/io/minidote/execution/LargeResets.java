@@ -115,7 +115,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         if (removal == null) {
             return false;
         }
-        key.staysExpired = true;
+        key.lifeStays = true;
         return request.keys.change(key, type, removal) instanceof Prepared.Effect<E>;
     }
 

@@ -74,7 +74,7 @@ public final class OpenKey {
     boolean isBegun;
 
     /// Whether the request removes only some of its expired content, so that the life must stay.
-    boolean staysExpired;
+    boolean lifeStays;
 
     /// Whether it is strong, and the request adds to it without the group: see [StrongWrites].
     boolean isSpared;

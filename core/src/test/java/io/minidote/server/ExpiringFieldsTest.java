@@ -12,6 +12,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.ExpirySettings;
+import io.minidote.replica.Input;
 import io.minidote.server.Cluster.Machine;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,8 @@ class ExpiringFieldsTest {
     private static final Key<Expiry, Expiry.Operation, Expiry.Operation> EXPIRY =
             new Key<>(BUCKET, Bytes.of("k"), Expiry.TYPE);
 
+    private static final Key<Expiry, Expiry.Operation, Expiry.Operation> LIFE_OF_MAP =
+            new Key<>(BUCKET, MAP.key(), Expiry.TYPE);
     private static final Expiry.Operation PERSIST = new Expiry.Operation.Persist();
     private static final Expiry.Operation FORGET = new Expiry.Operation.Reset();
 
@@ -332,8 +335,7 @@ class ExpiringFieldsTest {
 
     @Test
     void theTimeOfTheKeyIsAnother() {
-        var key = new Key<>(BUCKET, MAP.key(), Expiry.TYPE);
-        a.update(set("f", "1"), set("g", "2"), new Change<>(key, at(2_000)));
+        a.update(set("f", "1"), set("g", "2"), new Change<>(LIFE_OF_MAP, at(2_000)));
         a.update(expireIn("f", 1_000), expireIn("g", 9_000));
         pass(1_000);
         everybodySees("g=2");
@@ -342,6 +344,82 @@ class ExpiringFieldsTest {
         b.update(set("g", "3"));
         pass(10_000);
         everybodySees("g=3");
+    }
+
+    /// The key looks empty at a when f is removed, but the extension of g is on its way.
+    @Test
+    void aKeyKeepsItsLifeWhileAnExpiredFieldMayReturn() {
+        var life = at(1_000_000);
+        a.update(set("f", "1"), set("g", "2"), new Change<>(LIFE_OF_MAP, life));
+        a.update(expireIn("f", 1_000), expireIn("g", 1_900));
+        pass(1_500);
+        cluster.isolate("c");
+        c.update(change(expiry("g").change(PERSIST)));
+        pass(5_000);
+        assertThat(a.view.objects().get(MAP).get(string("f")).exists()).isFalse();
+        healsTo("g=2", life);
+    }
+
+    @Test
+    void aKeyKeepsItsLifeWhenItsOnlyFieldMakesWay() {
+        var life = at(1_000_000);
+        a.update(set("f", "1"), new Change<>(LIFE_OF_MAP, life));
+        pass(200);
+        cluster.isolate("c");
+        a.update(expireIn("f", 800));
+        pass(5_000);
+        c.update(set("f", "2"));
+        pass(5_000);
+        healsTo("f=2", life);
+    }
+
+    /// c does not know g, so the others remove it. But c knows the key.
+    @Test
+    void aKeyKeepsItsLifeForASilentMemberThatSeesOtherFields() {
+        var life = at(1_000_000);
+        a.update(set("f", "1"), new Change<>(LIFE_OF_MAP, life));
+        pass(500);
+        part();
+        a.update(set("g", "2"), expireIn("g", 1_000), remove("f"));
+        c.update(set("h", "3"));
+        pass(20_000);
+        assertThat(a.view.objects().get(MAP)).isEqualTo(RecursiveResetMap.EMPTY);
+        healsTo("h=3", life);
+    }
+
+    /// The others notice at once that c is gone.
+    private void part() {
+        cluster.isolate("c");
+        a.step(new Input.Disconnected("c"));
+        b.step(new Input.Disconnected("c"));
+        pass(1_000);
+    }
+
+    private void healsTo(String map, Expiry.Operation life) {
+        cluster.cut.clear();
+        pass(5_000);
+        everybodySees(map);
+        for (var machine : cluster.machines.values()) {
+            assertThat(machine.view.read(LIFE_OF_MAP).value())
+                    .as("at " + machine.id)
+                    .isEqualTo(((Expiry.Operation.ExpireAt) life).millis());
+        }
+    }
+
+    @Test
+    void theLifeOfAKeyGoesAfterItsLastField() {
+        a.update(set("f", "1"), expireIn("f", 1_000), new Change<>(LIFE_OF_MAP, at(1_000_000)));
+        pass(20_000);
+        assertThat(c.view.objects().entries(BUCKET)).isEmpty();
+    }
+
+    @Test
+    void aMarkGoesAfterTheLastFieldWhileAMemberIsSilent() {
+        part();
+        a.update(set("f", "1"), expireIn("f", 1_000));
+        assertThat(a.view.objects().get(LIFE_OF_MAP)).isNotEqualTo(Expiry.EMPTY);
+        pass(20_000);
+        assertThat(b.view.objects().entries(BUCKET)).isEmpty();
     }
 
     @Test

@@ -162,10 +162,9 @@ public final class Removals {
                         .allMatch(it -> it.operation() instanceof Expiry.Operation.Begin)) {
             return; // a mark is no life
         }
-        // A life may go with the last content, whose removal has been judged before.
         var isLife = type == Expiry.TYPE || type == Deletions.TYPE;
         if (isLife
-                ? !new Reader(commit.past, Reader.BEFORE_ALL).hasContent(place, Expected::mustExist)
+                ? !before.hasContent(place, Expected::mustExist)
                 : !before.has(place, type, Expected::mustExist)) {
             return;
         }
