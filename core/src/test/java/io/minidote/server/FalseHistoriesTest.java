@@ -295,6 +295,33 @@ class FalseHistoriesTest extends EdgeScenario {
         assertThat(faults(b).held()).extracting(it -> it.update().replica()).contains(a.id);
     }
 
+    @Test
+    void waitingUpdatesContinueNoStateOfAnotherRun() {
+        links.disconnect("x");
+        cluster.cut("a", "c");
+        write(c, "awaited", 1);
+        cluster.deliverAll();
+        lose(it ->
+                it.content() instanceof PeerMessage.Updates batch && batch.origin().equals(c.id));
+        pass(100);
+        var restore = image(b);
+        cluster.isolate("c");
+        write(b, "original", 9);
+        pass(100);
+        cluster.cut("a", "b");
+        cluster.heal("b", "c");
+        restore.run();
+        pass(4_000);
+        write(b, "copy", 3);
+        pass(1_000);
+        assertThat(elements(a)).isEmpty();
+        c.prune();
+        cluster.heal("a", "c");
+        pass(30_000);
+
+        assertThat(elements(a)).containsExactly("awaited0", "copy0", "copy1", "copy2");
+    }
+
     /// The comparison before the pause may be out of date, or its donor may have stopped. The merge
     /// tries both of its ways.
     @Test

@@ -152,6 +152,11 @@ public final class FalseHistories {
                 found(donor, new Dot(origin, both), Proof.OTHER_DATA);
             } else if (count > both && lacksStable(theirs, origin)) {
                 found(donor, new Dot(origin, both + 1), Proof.UNSEEN_STABLE);
+            } else if (isWhole
+                    && count > both
+                    && inbox.waits(origin)
+                    && hasOtherRun(theirs, origin, count)) {
+                inbox.drop(origin); // they would continue the state's events
             }
         }
         return !conflicts.contains(donor);
