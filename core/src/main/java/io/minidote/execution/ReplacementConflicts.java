@@ -83,12 +83,28 @@ record ReplacementConflicts(
                     var isConcurrent = !other.dot().equals(made.dot()) && !stamp.saw(other.dot());
                     rest = isConcurrent ? decide(rest, made, other) : rest;
                 }
-            } else if (!stamp.saw(made.dot())) {
-                rest = withoutOlder(rest, made, stamp.dot()::equals);
             }
         }
-        if (effect.effect() instanceof StringValue.Effect.Assign) {
-            noteHidden(rest, stamp::saw, stamp.dot().replica(), stamp.time());
+        if (!waits(effect)) {
+            return judge(stamp, rest);
+        }
+        noteHidden(rest, stamp::saw, stamp.dot().replica(), stamp.time());
+        return rest;
+    }
+
+    /// Whether an effect is [judged][#judge] only at the end of its transaction. Later edits become
+    /// a part of an assignment, and have to lose with it.
+    static boolean waits(Effect<?, ?, ?> effect) {
+        return effect.effect() instanceof StringValue.Effect.Assign;
+    }
+
+    /// Drops the result of an effect if it loses against a replacement that has arrived before.
+    Slot judge(Stamp stamp, Slot slot) {
+        var rest = slot;
+        for (var made : records(slot)) {
+            if (!made.dot().equals(stamp.dot()) && !stamp.saw(made.dot())) {
+                rest = withoutOlder(rest, made, stamp.dot()::equals);
+            }
         }
         return rest;
     }

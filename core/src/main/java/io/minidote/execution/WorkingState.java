@@ -435,6 +435,7 @@ public final class WorkingState implements BaseState {
     void apply(List<Effect<?, ?, ?>> effects, IntFunction<Stamp> stamps, ChangeListener changed) {
         var next = 0;
         Map<Location, Slot> replaced = Collections.emptyMap(); // never iterated
+        List<Effect<?, ?, ?>> waiting = List.of();
         while (next < effects.size()) {
             var location = Location.of(effects.get(next).key());
             var before = slot(location);
@@ -464,6 +465,10 @@ public final class WorkingState implements BaseState {
                 if (ReplacementConflicts.concern(effect, after)) {
                     var shown = replaced.getOrDefault(location, before);
                     after = conflicts(location, shown, changed).after(effect, stamp, after);
+                    if (ReplacementConflicts.waits(effect)) {
+                        waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
+                        waiting.add(effect);
+                    }
                 }
                 if (effect.effect() instanceof JsonEffect json) {
                     updates = updates.isEmpty() ? new ArrayList<>(1) : updates;
@@ -478,6 +483,20 @@ public final class WorkingState implements BaseState {
                                 before.get(JsonDocument.TYPE),
                                 after.get(JsonDocument.TYPE));
             }
+            put(location, before, after);
+        }
+        for (var i = 0; i < waiting.size(); i++) {
+            judge(
+                    Location.of(waiting.get(i).key()),
+                    stamps.apply(waiting.get(i).offset()),
+                    changed);
+        }
+    }
+
+    private void judge(Location location, Stamp stamp, ChangeListener changed) {
+        var before = slot(location);
+        var after = conflicts(location, before, changed).judge(stamp, before);
+        if (after != before) {
             put(location, before, after);
         }
     }
