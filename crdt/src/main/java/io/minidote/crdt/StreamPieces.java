@@ -13,9 +13,12 @@ import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.lanes.StreamEntry;
 import io.minidote.crdt.lanes.StreamId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /// The [Pieces] of a stream: its entries, its last id, and its groups.
 final class StreamPieces {
@@ -24,18 +27,33 @@ final class StreamPieces {
 
     private StreamPieces() {}
 
-    /// Of concurrent entries with equal ids, the later ones get the next ids.
+    /// Of concurrent entries with equal ids, the later ones get the next ids. The groups follow
+    /// them.
     static void write(EntryStream stream, Pieces.Sink sink) {
         if (!stream.groups().isEmpty()) {
             // A group that has read only removed entries needs an event before the first entry.
             sink.add(Verb.LAST_ID, List.of(word(StreamId.ZERO), Bytes.of(0)));
         }
         var last = new StreamId[] {StreamId.ZERO};
+        var moved = new TreeMap<StreamId, StreamId>();
+        var groups =
+                stream.lanes().size() < 2
+                        ? List.<StreamGroup>of()
+                        : stream.groupNames().stream()
+                                .flatMap(it -> stream.group(it).stream())
+                                .toList();
         sink.forEach(
                 entries(stream),
                 entry -> {
                     var id = entry.id().max(last[0].next().orElse(last[0]));
                     last[0] = id;
+                    if (!id.equals(entry.id())) {
+                        var earlier = moved.lowerKey(entry.id());
+                        if (earlier != null && !isNamed(stream, groups, earlier, entry.id())) {
+                            moved.remove(earlier);
+                        }
+                        moved.put(entry.id(), id);
+                    }
                     var words = entry.words();
                     if (!sink.offer(new StreamOperation.Restore(id, words))) {
                         var all = new ArrayList<>(words);
@@ -50,7 +68,18 @@ final class StreamPieces {
                         sink.add(
                                 Verb.LAST_ID,
                                 List.of(word(last[0].max(id)), Bytes.of(stream.added()))));
-        sink.forEach(stream.groupNames().iterator(), name -> writeGroup(stream, name, sink));
+        sink.forEach(stream.groupNames().iterator(), name -> writeGroup(stream, name, moved, sink));
+    }
+
+    /// Whether an id is pending, or a group has got from it up to before `next`.
+    private static boolean isNamed(
+            EntryStream stream, List<StreamGroup> groups, StreamId id, StreamId next) {
+        return groups.stream()
+                .anyMatch(group -> {
+                    var upTo = stream.deliveredUpTo(group);
+                    return group.find(id).isPresent()
+                            || upTo.compareTo(id) >= 0 && upTo.compareTo(next) < 0;
+                });
     }
 
     private static Iterator<StreamEntry> entries(EntryStream stream) {
@@ -64,9 +93,16 @@ final class StreamPieces {
         return Iterators.flatMap(pages, List::iterator);
     }
 
-    private static void writeGroup(EntryStream stream, Bytes name, Pieces.Sink sink) {
+    /// @param moved the new id of the last entry of an id, if they differ and a group needs it
+    private static void writeGroup(
+            EntryStream stream,
+            Bytes name,
+            NavigableMap<StreamId, StreamId> moved,
+            Pieces.Sink sink) {
         var group = stream.group(name).orElseThrow();
-        var after = word(stream.deliveredUpTo(group));
+        var upTo = stream.deliveredUpTo(group);
+        var before = moved.floorEntry(upTo);
+        var after = word(before == null ? upTo : upTo.max(before.getValue()));
         if (group.isFresh()) {
             sink.add(Verb.GROUP, List.of(name, after));
         } else {
@@ -77,15 +113,12 @@ final class StreamPieces {
         sink.forEach(
                 group.pending().iterator(),
                 pending -> {
-                    var delivery = pending.delivery();
-                    sink.add(
-                            Verb.CLAIM,
-                            List.of(
-                                    name,
-                                    delivery.consumer(),
-                                    Bytes.of(delivery.millis()),
-                                    word(pending.id()),
-                                    Bytes.of(delivery.count())));
+                    var last = moved.get(pending.id());
+                    if (last == null) {
+                        writeClaim(name, pending.id(), pending.delivery(), sink);
+                    } else {
+                        writeClaims(name, pending, stream.all(pending.id()).size(), last, sink);
+                    }
                 });
         sink.forEach(
                 group.consumerNames().iterator(),
@@ -98,6 +131,33 @@ final class StreamPieces {
                         sink.add(Verb.CLAIM, List.of(name, consumer, Bytes.of(active)));
                     }
                 });
+    }
+
+    /// A delivery does not tell which entry of its id it means. So all of them are pending: the
+    /// newest deliveries take one each, and the oldest of these takes the rest.
+    ///
+    /// @param count the number of entries, whose new ids lead up to `last`
+    private static void writeClaims(
+            Bytes group, StreamGroup.Pending pending, int count, StreamId last, Pieces.Sink sink) {
+        var deliveries = new ArrayList<>(pending.deliveries().entries());
+        deliveries.sort(Comparator.comparing(each -> each.value().time()));
+        var id = last;
+        for (var i = 1; i <= count; i++) {
+            writeClaim(group, id, deliveries.get(Math.max(0, deliveries.size() - i)).value(), sink);
+            id = id.previous().orElse(id);
+        }
+    }
+
+    private static void writeClaim(
+            Bytes group, StreamId id, StreamGroup.Delivery delivery, Pieces.Sink sink) {
+        sink.add(
+                Verb.CLAIM,
+                List.of(
+                        group,
+                        delivery.consumer(),
+                        Bytes.of(delivery.millis()),
+                        word(id),
+                        Bytes.of(delivery.count())));
     }
 
     static List<StreamOperation> read(Verb verb, List<Bytes> all, Pieces.Target target) {
