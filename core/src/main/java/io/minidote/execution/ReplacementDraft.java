@@ -34,6 +34,20 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
         }
     }
 
+    /// Lets the edits of a long string win or lose with the request's assignment of it.
+    void amendString() {
+        var draft = key.draft(StringValue.TYPE);
+        if (draft != null
+                && draft.size() > 1
+                && draft.has(StringValue.Effect.Edited.class::isInstance)
+                && draft.has(effect ->
+                        effect instanceof StringValue.Effect.Assign it && it.bytes().length() > 0)
+                && draft.view().length() > StringValue.LONGEST_AMENDED
+                && request.mayBeOpposed(key)) {
+            var _ = request.keys.change(key, StringValue.TYPE, new StringValue.Operation.Amend());
+        }
+    }
+
     /// Follows all other changes of the key.
     void end(Operation operation) {
         if (!key.isReplacedByNothing && request.rules.types(key).isEmpty()) {
@@ -48,6 +62,16 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
             effect = new Operation.Whole(lacksOwnUpdates() ? List.of() : resets(types));
         }
         var _ = request.keys.change(key, Replacements.TYPE, effect);
+        if (operation instanceof Operation.Document && createsWhileBehind()) {
+            var _ = request.keys.change(key, Replacements.TYPE, Operation.WHOLE);
+        }
+    }
+
+    /// Such a document may reach others in a state, where only a record removes older values. One
+    /// that replaces a document gets none: it keeps a concurrent time to live.
+    private boolean createsWhileBehind() {
+        var marks = request.rules.marks;
+        return marks != null && marks.test(key) && !key.seen.showsAny(request.rules.time);
     }
 
     private List<Field.Effect<?, ?, ?>> resets(List<DataType<?, ?, ?>> types) {

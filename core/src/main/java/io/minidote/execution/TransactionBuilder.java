@@ -413,6 +413,7 @@ public final class TransactionBuilder implements Writing {
         rules.keepLife();
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null) {
+                new ReplacementDraft(this, key).amendString();
                 rules.end(key);
                 rules.markIfNew(key);
             }

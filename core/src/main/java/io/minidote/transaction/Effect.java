@@ -5,6 +5,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Replacements;
+import io.minidote.crdt.StringValue;
 import java.util.List;
 
 /// The change of one object by a transaction, at every replica.
@@ -40,7 +41,9 @@ public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key
 
     /// Whether it only describes other effects of its transaction, for concurrent updates.
     public boolean isRemark() {
-        return key.type() == Replacements.TYPE || beginsValue();
+        return key.type() == Replacements.TYPE
+                || effect instanceof StringValue.Effect.Amend
+                || beginsValue();
     }
 
     /// How many dots a transaction takes: at least one, also without effects.

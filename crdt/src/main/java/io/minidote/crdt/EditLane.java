@@ -143,16 +143,19 @@ final class EditLane implements Weighed {
         return at;
     }
 
+    /// The entries of that transaction.
+    List<Entry> from(long counter) {
+        var entries = entriesFrom(blockFrom(counter));
+        entries.removeIf(entry -> entry.dot().counter() < counter);
+        return entries;
+    }
+
     /// The rank of the entries of that transaction.
     long rankFrom(long counter) {
         if (last.dot().counter() >= counter) {
             return last.rank();
         }
-        return entriesFrom(blockFrom(counter)).stream()
-                .filter(entry -> entry.dot().counter() >= counter)
-                .mapToLong(Entry::rank)
-                .min()
-                .orElseThrow();
+        return from(counter).stream().mapToLong(Entry::rank).min().orElseThrow();
     }
 
     /// Gives the entries of that transaction at least a rank.

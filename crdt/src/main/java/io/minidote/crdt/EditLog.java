@@ -172,6 +172,11 @@ final class EditLog implements Iterable<Entry>, Weighed {
         return lane != null && lane.sums().highest >= dot.counter();
     }
 
+    /// Those entries.
+    List<Entry> from(Dot dot) {
+        return Objects.requireNonNull(lane(dot.replica())).from(dot.counter());
+    }
+
     /// The least rank of those entries.
     long rankFrom(Dot dot) {
         return Objects.requireNonNull(lane(dot.replica())).rankFrom(dot.counter());

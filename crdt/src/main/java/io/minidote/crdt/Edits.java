@@ -256,6 +256,12 @@ final class Edits implements Weighed {
         return open.hasFrom(dot);
     }
 
+    /// These edits in their order, of which there is one. They belong to the latest transaction of
+    /// their replica.
+    List<Entry> from(Dot dot) {
+        return open.from(dot);
+    }
+
     /// Raises the edits of a transaction to the rank of its next one. Its appends may have
     /// continued a run at a lower rank, and no concurrent edit may come between.
     ///

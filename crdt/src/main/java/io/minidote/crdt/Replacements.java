@@ -51,7 +51,8 @@ public record Replacements(DotFun<Replacements.Made> made)
         }
 
         /// The transaction has assigned the root of the key's document, in place of a value of any
-        /// type. It leaves no record: the root has a time.
+        /// type. It leaves no record: the root has a time. A replica that is behind adds a [Whole]
+        /// for a new key.
         record Document() implements Operation {}
 
         Operation CLEAR = new Clear();

@@ -27,6 +27,7 @@ final class StringReissue {
             case Effect.Increment(var n, _) -> Prepared.as(new Effect.Increment(n, begins));
             case Effect.IncrementDecimal(var n, _) ->
                     Prepared.as(new Effect.IncrementDecimal(n, begins));
+            case Effect.Amend() -> Prepared.nothing();
             case Effect.Assign assign -> assign(assign);
             case Effect.Reset(var seen) -> reset(seen);
             case Effect.Edited(var edit, _, var bases, _) -> {

@@ -57,15 +57,16 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     /// it.
     private static final int SHARE_FOLDED = 8;
 
-    /// An assignment takes in the edits of its own transaction up to this length. Each costs a
-    /// copy.
-    static final int LONGEST_AMENDED = 4_096;
+    /// An assignment takes in each edit of its own transaction at once up to this length, and each
+    /// costs a copy. The others wait for [Operation.Amend].
+    public static final int LONGEST_AMENDED = 4_096;
 
     public sealed interface Operation
             permits Operation.Assign,
                     Operation.Increment,
                     Operation.IncrementDecimal,
                     Operation.Reset,
+                    Operation.Amend,
                     Edit {
 
         record Assign(Bytes bytes) implements Operation {}
@@ -77,6 +78,10 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         record IncrementDecimal(Decimal n) implements Operation {}
 
         record Reset() implements Operation {}
+
+        /// Makes the edits of a transaction a part of its assignment, by one copy. The transaction
+        /// adds it when it ends.
+        record Amend() implements Operation {}
     }
 
     public sealed interface Effect {
@@ -114,6 +119,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
             }
         }
 
+        record Amend() implements Effect {}
+
         /// @param seen the increments its issuer had seen, except in its own transaction
         record Reset(List<OriginTotals.Seen> seen) implements Effect {
             public Reset {
@@ -132,11 +139,21 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                     exists()
                             ? Prepared.as(new Effect.Reset(adjusted.totals().seen()))
                             : Prepared.nothing();
+            case Operation.Amend() -> Prepared.nothing();
             case Edit edit ->
                     edit.isEmpty()
                             ? Prepared.nothing()
                             : edit(edit, edits.nextRank(), adjusted.totals().bases(), false);
         };
+    }
+
+    @Override
+    public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
+        return operation instanceof Operation.Amend
+                        && !edits.isEmpty()
+                        && Capability.TIMED_EDITS.isIn(level)
+                ? Prepared.as(new Effect.Amend())
+                : prepare(operation, self);
     }
 
     @Override
@@ -161,7 +178,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
             case Effect.IncrementDecimal(var n, _) -> increment(n, self);
             case Effect.Edited(var edit, var rank, var seen, var isTimed) ->
                     edit(edit, rank, adjusted.totals().withOwn(seen, self), isTimed);
-            case Effect.Assign _, Effect.Reset _ -> Prepared.as(effect);
+            case Effect.Assign _, Effect.Amend _, Effect.Reset _ -> Prepared.as(effect);
         };
     }
 
@@ -215,7 +232,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     public Optional<Predicate<Effect>> undoes(Operation operation) {
         return switch (operation) {
             case Operation.Assign _ -> Optional.of(effect -> !(effect instanceof Effect.Reset));
-            case Operation.Increment _, Operation.IncrementDecimal _, Edit _ -> Optional.empty();
+            case Operation.Increment _, Operation.IncrementDecimal _, Operation.Amend _, Edit _ ->
+                    Optional.empty();
             case Operation.Reset _ -> Optional.of(_ -> true);
         };
     }
@@ -231,6 +249,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
             case Effect.IncrementDecimal(var n, var begins) ->
                     increment(MixedSum.of(n.exact()), begins, stamp);
             case Effect.Edited edited -> edit(edited, stamp);
+            case Effect.Amend() -> amended(stamp);
             case Effect.Reset(var seen) -> undone(adjusted.reset(seen, stamp), stamp);
         };
     }
@@ -250,7 +269,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         }
         var amended = amended(edit, stamp);
         if (amended != null) {
-            return new StringValue(amended, edits);
+            return amended;
         }
         var rank = EditRanks.of(stamp.time(), effect.rank());
         var entry = new Edits.Entry(rank, stamp.dot(), edit, seen);
@@ -258,28 +277,55 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     }
 
     /// Makes an edit a part of the assignment that precedes it in its transaction, so that both win
-    /// or lose together. An empty value only makes the key exist, and its edits stay edits.
+    /// or lose together.
     ///
-    /// @return null if there is no such assignment, or another update lies between the two
-    private @Nullable Adjusted<Bytes> amended(Edit edit, Stamp stamp) {
+    /// @return null if it stays an edit
+    private @Nullable StringValue amended(Edit edit, Stamp stamp) {
+        var own = amendable(stamp);
+        if (own == null || edits.hasFrom(own.dot())) {
+            return null;
+        }
+        var bytes = PatchedBytes.of(own.value().value());
+        return Math.max(bytes.length() + edit.appends(), edit.reaches()) > LONGEST_AMENDED
+                ? null
+                : with(own, Editing.apply(bytes, edit), edits);
+    }
+
+    /// The same for all edits of the transaction that have waited.
+    private StringValue amended(Stamp stamp) {
+        var own = amendable(stamp);
+        if (own == null || !edits.hasFrom(own.dot())) {
+            return this;
+        }
+        var bytes = PatchedBytes.of(own.value().value());
+        for (var entry : edits.from(own.dot())) {
+            bytes = Editing.apply(bytes, entry.edit());
+        }
+        return with(own, bytes, edits.without(stamp));
+    }
+
+    /// The assignment of this transaction, unless an increment has followed it. An empty value only
+    /// makes the key exist, and its edits stay edits.
+    private DotFun.@Nullable Entry<Adjusted.Assigned<Bytes>> amendable(Stamp stamp) {
         var first = stamp.first();
         if (first.counter() == stamp.dot().counter()) {
             return null;
         }
         for (var entry : adjusted.assigned().entries()) {
-            var own = entry.value();
-            var length = own.value().length();
             if (entry.replica().equals(first.replica())
                     && entry.counter() >= first.counter()
-                    && length > 0
-                    && Math.max(length + edit.appends(), edit.reaches()) <= LONGEST_AMENDED
-                    && !edits.hasFrom(entry.dot())
+                    && entry.value().value().length() > 0
                     && !adjusted.totals().hasSince(first.replica(), entry.counter())) {
-                var bytes = Editing.apply(PatchedBytes.of(own.value()), edit).whole();
-                return with(entry.dot(), new Adjusted.Assigned<>(own.time(), bytes, own.bases()));
+                return entry;
             }
         }
         return null;
+    }
+
+    private StringValue with(
+            DotFun.Entry<Adjusted.Assigned<Bytes>> own, PatchedBytes bytes, Edits left) {
+        var value = new Adjusted.Assigned<>(own.value().time(), bytes.whole(), own.value().bases());
+        return new StringValue(with(own.dot(), value), left);
     }
 
     private StringValue increment(Number n, boolean begins, Stamp stamp) {

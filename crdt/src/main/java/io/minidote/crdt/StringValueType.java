@@ -30,6 +30,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     private static final int INCREMENT_DECIMAL = 5;
     private static final int REPLACE = 6;
     private static final int TIMED_EDIT = 7;
+    private static final int AMEND = 8;
 
     StringValueType() {
         super(
@@ -189,6 +190,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         return switch (effect) {
             case Effect.Assign it when it.undoes() -> Capability.UNDOING_ASSIGNMENTS.level();
             case Effect.Edited it when it.isTimed() -> Capability.TIMED_EDITS.level();
+            case Effect.Amend() -> Capability.TIMED_EDITS.level();
             default -> 0;
         };
     }
@@ -237,6 +239,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                 Edit.write(edit, out);
                 OriginTotals.writeBases(out, seen, Codes.Sum.MIXED);
             }
+            case Effect.Amend() -> out.writeByte(AMEND);
             case Effect.Reset(var seen) -> {
                 out.writeByte(RESET);
                 OriginTotals.writeSeen(out, seen, Codes.Sum.MIXED);
@@ -246,7 +249,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
 
     @Override
     public Effect readEffect(CausalReader in) {
-        var kind = Codes.readKind(in, TIMED_EDIT);
+        var kind = Codes.readKind(in, AMEND);
         return switch (kind) {
             case ASSIGN, REPLACE -> {
                 var bytes = in.readBytes();
@@ -267,6 +270,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                 var begins = in.readBoolean();
                 yield new Effect.IncrementDecimal(Decimal.rounded(Codes.readDecimal(in)), begins);
             }
+            case AMEND -> new Effect.Amend();
             default -> new Effect.Reset(OriginTotals.readSeen(in, Codes.Sum.MIXED));
         };
     }

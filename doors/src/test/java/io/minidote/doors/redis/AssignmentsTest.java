@@ -220,8 +220,11 @@ class AssignmentsTest {
         newerWins(ways, ways, exists);
     }
 
-    @Test
-    void theSameHoldsAcrossTypes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000})
+    void theSameHoldsAcrossTypes(int cutOffFor) throws IOException {
+        replicas.isolate("a");
+        pass(cutOffFor);
         var older = new ArrayList<Way>();
         var newer = new ArrayList<Way>();
         for (var one : kinds()) {
@@ -269,6 +272,61 @@ class AssignmentsTest {
         allShow(HASH, "h", read(a, HASH, "h2"), "hash");
         allShow(SCORES, "z", read(a, SCORES, "z2"), "sorted set");
         assertThat(List.of(lost("a", "h"), lost("a", "z"))).containsOnly(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5_000})
+    void theEditsOfATransactionWinOrLoseWithItsAssignment(int length) throws IOException {
+        var padding = "x".repeat(length);
+        var edited =
+                "MULTI; SET $k $v%s; INCR $k:n; APPEND $k $v; SETRANGE $k $v $v; EXEC"
+                        .formatted(padding);
+        var extended =
+                "MULTI; SET $k $v; SETRANGE $k $v%d $v; APPEND $k $v; EXEC".formatted(length);
+        var older = new ArrayList<Way>();
+        var newer = new ArrayList<Way>();
+        for (var commands : List.of(edited, extended)) {
+            var way = new Way(STRING, commands);
+            for (var other : List.of(way, STORES.getFirst(), new Way(LIST, COPIES.getFirst()))) {
+                older.addAll(List.of(way, other));
+                newer.addAll(List.of(other, way));
+            }
+        }
+        newerWins(older, newer, true);
+    }
+
+    @Test
+    void aMergeIntoAnObjectLosesAgainstItsReplacementAndIsListed() throws IOException {
+        var _ = run(a, "JSON.SET k $ {\"u\":{}}", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "JSON.MERGE k $ {\"u\":5}", "", 0);
+        pass(100);
+        var _ = run(b, "JSON.MERGE k $ {\"u\":{\"b\":1}}", "", 0);
+        heal();
+        assertThat(b.ask("JSON.GET", "k", "$.u")).contains("[5]");
+        assertThat(lost("b", "k")).isEqualTo(1);
+    }
+
+    @Test
+    void aCopyKeepsTheDeliveriesOfEntriesWithEqualIds() throws IOException {
+        var _ = run(a, "XGROUP CREATE s g 0 MKSTREAM", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "XADD s 5-1 f a; XADD s 5-2 f next", "", 0);
+        var _ = run(b, "XADD s 5-1 f b", "", 0);
+        heal();
+        for (var consumer : List.of("ann", "bob", "eve")) {
+            var _ = run(a, "XREADGROUP GROUP g $k COUNT 1 STREAMS s >", consumer, 0);
+            pass(100);
+        }
+        var _ = run(a, "COPY s k; XGROUP CREATE like g 0 MKSTREAM", "", 0);
+        var _ = run(a, "XADD like 5-1 f a; XADD like 5-2 f b; XADD like 5-3 f next", "", 0);
+        for (var consumer : List.of("ann", "bob", "eve")) {
+            var _ = run(a, "XREADGROUP GROUP g $k COUNT 1 STREAMS like >", consumer, 0);
+        }
+        for (var read : List.of("XPENDING $k g", "XREADGROUP GROUP g ann STREAMS $k >")) {
+            assertThat(run(a, read, "k", 0)).isEqualTo(run(a, read, "like", 0));
+        }
+        assertThat(run(a, "XREADGROUP GROUP g eve STREAMS k 0", "", 0)).contains("next");
     }
 
     @Test

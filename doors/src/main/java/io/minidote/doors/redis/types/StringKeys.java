@@ -29,7 +29,10 @@ public final class StringKeys
             case StringValue.Effect.Edited(Edit.Append _, _, _, _) -> "append";
             case StringValue.Effect.Edited(Edit.SetRange _, _, _, _) -> "setrange";
             case StringValue.Effect.Edited(Edit.SetBit _, _, _, _) -> "setbit";
-            case StringValue.Effect.Edited _, StringValue.Effect.Reset _ -> unnamed(type(), effect);
+            case StringValue.Effect.Edited _,
+                    StringValue.Effect.Amend _,
+                    StringValue.Effect.Reset _ ->
+                    unnamed(type(), effect);
         };
     }
 

@@ -28,8 +28,6 @@ final class Strings {
 
     private static final int TURNS = 16;
 
-    private static final int LONGEST_AMENDED = 4_096;
-
     private Strings() {}
 
     /// An edit comes after the last one that its client saw. From format level 8 on, an append
@@ -43,7 +41,7 @@ final class Strings {
         if (!Capability.TIMED_EDITS.isIn(commit.level)) {
             return new Ranked(edit, before + 1);
         }
-        if (amends(edit, seen.where(it -> it.commit().number == commit.number))) {
+        if (amends(seen.where(it -> it.commit().number == commit.number))) {
             return new Amending(edit);
         }
         var time = TIMED + TURNS * commit.time.millis();
@@ -54,14 +52,13 @@ final class Strings {
     }
 
     /// @param own the earlier updates of its transaction
-    private static boolean amends(Edit edit, History own) {
+    private static boolean amends(History own) {
         var others = own.of(it -> !(it instanceof Amending || it instanceof Edit));
         if (others.isEmpty()
                 || !(others.updates().getLast().operation() instanceof Operation.Assign)) {
             return false;
         }
-        var length = assigned(others.updates().getLast(), own).length();
-        return length > 0 && Math.max(length + edit.appends(), edit.reaches()) <= LONGEST_AMENDED;
+        return assigned(others.updates().getLast(), own).length() > 0;
     }
 
     /// The value of the last assignment of a transaction.
