@@ -307,6 +307,35 @@ class AssignmentsTest {
         assertThat(lost("b", "k")).isEqualTo(1);
     }
 
+    /// [#heal] compares their digests.
+    @Test
+    void replicasAgreeOnTheUpdatesThatFollowAReplacement() throws IOException {
+        var document = "JSON.SET $k $ {\"l\":[1,2],\"n\":1,\"s\":\"a\",\"o\":{}}; ";
+        var writes =
+                List.of(
+                        document + "JSON.ARRAPPEND $k $.l $v; JSON.SET $k $.l[0] $v; JSON.ARRPOP $k $.l 1",
+                        document + "JSON.NUMINCRBY $k $.n $v; JSON.STRAPPEND $k $.s \"$v\"",
+                        document + "JSON.SET $k $.o.x $v; JSON.DEL $k $.n; EXPIRE $k 50$v",
+                        "SET $k $v; INCR $k; APPEND $k $v; SETBIT $k 1 1",
+                        "SET $k $v EX 500; APPEND $k $v; INCR $k",
+                        "SET $k $v; SETRANGE $k 5000 $v; SET $k $v KEEPTTL; APPEND $k $v",
+                        "RPUSH $s a b c; RENAME $s $k; RPOPLPUSH $k $k; LSET $k 1 $v; LPOP $k",
+                        "XADD $s 1-$v f v; RENAME $s $k; XGROUP CREATE $k g 0; XREADGROUP GROUP g c STREAMS $k >",
+                        "HSET $s f 1; RENAME $s $k; HINCRBY $k f $v; HEXPIRE $k 500 FIELDS 1 f",
+                        "SUNIONSTORE $k none");
+        var all = Stream.concat(writes.stream(), writes.stream().map(it -> "MULTI; " + it + "; EXEC")).toList();
+        replicas.isolate("a");
+        pass(1_000);
+        for (var i = 0; i < all.size() * all.size(); i++) {
+            var _ = run(a, all.get(i / all.size()), "k" + i, 1);
+        }
+        pass(100);
+        for (var i = 0; i < all.size() * all.size(); i++) {
+            var _ = run(b, all.get(i % all.size()), "k" + i, 2);
+        }
+        heal();
+    }
+
     @Test
     void aCopyKeepsTheDeliveriesOfEntriesWithEqualIds() throws IOException {
         var _ = run(a, "XGROUP CREATE s g 0 MKSTREAM", "", 0);
