@@ -313,7 +313,8 @@ class AssignmentsTest {
         var document = "JSON.SET $k $ {\"l\":[1,2],\"n\":1,\"s\":\"a\",\"o\":{}}; ";
         var writes =
                 List.of(
-                        document + "JSON.ARRAPPEND $k $.l $v; JSON.SET $k $.l[0] $v; JSON.ARRPOP $k $.l 1",
+                        document
+                                + "JSON.ARRAPPEND $k $.l $v; JSON.SET $k $.l[0] $v; JSON.ARRPOP $k $.l 1",
                         document + "JSON.NUMINCRBY $k $.n $v; JSON.STRAPPEND $k $.s \"$v\"",
                         document + "JSON.SET $k $.o.x $v; JSON.DEL $k $.n; EXPIRE $k 50$v",
                         "SET $k $v; INCR $k; APPEND $k $v; SETBIT $k 1 1",
@@ -323,7 +324,9 @@ class AssignmentsTest {
                         "XADD $s 1-$v f v; RENAME $s $k; XGROUP CREATE $k g 0; XREADGROUP GROUP g c STREAMS $k >",
                         "HSET $s f 1; RENAME $s $k; HINCRBY $k f $v; HEXPIRE $k 500 FIELDS 1 f",
                         "SUNIONSTORE $k none");
-        var all = Stream.concat(writes.stream(), writes.stream().map(it -> "MULTI; " + it + "; EXEC")).toList();
+        var all =
+                Stream.concat(writes.stream(), writes.stream().map(it -> "MULTI; " + it + "; EXEC"))
+                        .toList();
         replicas.isolate("a");
         pass(1_000);
         for (var i = 0; i < all.size() * all.size(); i++) {
