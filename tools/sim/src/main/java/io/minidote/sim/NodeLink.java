@@ -46,8 +46,8 @@ final class NodeLink {
     boolean isDown(String peer) {
         var isDown =
                 run.has(Feature.LINK_REPORTS)
-                        && node.network().works(node.name(), peer)
-                        && nodes.stream().anyMatch(it -> it.name().equals(peer) && !it.isUp());
+                        && nodes.stream().anyMatch(it -> it.name().equals(peer) && !it.isUp())
+                        && node.network().works(node.name(), peer);
         run.tally.add(Count.DONOR_DOWN, isDown ? 1 : 0);
         return isDown;
     }
