@@ -272,6 +272,7 @@ final class Forks {
     private void admitThrough(SimulatedNode hub) {
         var joiner = nodes.add();
         cutAllBut(joiner, List.of(hub));
+        joiner.limitMemory(MemoryLimit.NONE);
         joiner.start();
     }
 
