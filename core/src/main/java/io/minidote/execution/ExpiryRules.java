@@ -183,7 +183,7 @@ final class ExpiryRules {
         if (!key.isNew && !keeps || !marks.test(key) || key.isLeftEmpty(time)) {
             return;
         }
-        if (said == null && key.seen.lives()) {
+        if (said == null && key.seen.lives() && !isDeleted(key)) {
             say(key, keeping(key));
         }
         say(key, new Expiry.Operation.Begin());
@@ -365,7 +365,11 @@ final class ExpiryRules {
     /// Whether an assignment has to keep a key's time to live: it alone does not change that. An
     /// expired key has none, although it may still show objects that never expire.
     private boolean keeps(OpenKey key) {
-        return key.seen.lives() && said(key) == null && !isOver(key) && !types(key).isEmpty();
+        return key.seen.lives()
+                && !isDeleted(key)
+                && said(key) == null
+                && !isOver(key)
+                && !types(key).isEmpty();
     }
 
     /// Completes the latest assignment. This precedes every step that could tell the difference.
@@ -377,7 +381,15 @@ final class ExpiryRules {
     }
 
     private static Expiry.Operation keeping(OpenKey key) {
-        return key.seen.get(Expiry.TYPE).keeping(key.seen.get(StringValue.TYPE));
+        return isDeleted(key)
+                ? Expiry.Operation.KEEP
+                : key.seen.get(Expiry.TYPE).keeping(key.seen.get(StringValue.TYPE));
+    }
+
+    /// Whether this request has deleted a key, and with it the life that it had seen.
+    private static boolean isDeleted(OpenKey key) {
+        var draft = key.draft(Deletions.TYPE);
+        return draft != null && !draft.effects().isEmpty();
     }
 
     /// The life of a key that this request has left empty remains for concurrent updates. A key
@@ -436,8 +448,8 @@ final class ExpiryRules {
     /// life as expired. Content that is added to the key needs the life again. If the removal has
     /// arrived since an interactive transaction began, only its view has that life.
     private void renewLife(OpenKey key) {
-        if (key.draft(Deletions.TYPE) != null) {
-            return; // the request has deleted that life
+        if (isDeleted(key)) {
+            return;
         }
         var due = (key.newest.lives() ? key.newest : key.seen).deadline();
         if (due > time.millis() && due <= told.millis()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
@@ -95,6 +96,25 @@ class ExpiringWhileSilentTest {
         cluster.settle();
         assertThat(List.of(a, b, c))
                 .allSatisfy(it -> assertThat(it.value(set)).hasToString("[new]"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"increment", "assign", "keep"})
+    void aValueBehindAWinningDeletionDoesNotGetTheDeletedLife(String write) {
+        var life = new Key<>(BUCKET, Bytes.of("k"), Expiry.TYPE);
+        var delete =
+                new Change<>(
+                        new Key<>(BUCKET, life.key(), Deletions.TYPE), Deletions.Operation.DELETE);
+        a.update(increment("k"), expireIn("k", 100_000));
+        part();
+        pass(1_000);
+        switch (write) {
+            case "increment" -> a.update(delete, increment("k"));
+            case "assign" -> a.update(delete, increment("k"), set("k", "1"));
+            default -> a.update(delete, set("k", "1"), new Change<>(life, Expiry.Operation.KEEP));
+        }
+        assertThat(a.value(string("k"))).hasToString("1");
+        assertThat(a.view.read(life).value()).isEqualTo(Expiry.NEVER);
     }
 
     private static Change<?, ?, ?> inMap(String field, Field.Change<?, ?, ?> change) {
