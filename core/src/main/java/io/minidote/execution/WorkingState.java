@@ -435,7 +435,7 @@ public final class WorkingState implements BaseState {
     void apply(List<Effect<?, ?, ?>> effects, IntFunction<Stamp> stamps, ChangeListener changed) {
         var next = 0;
         Map<Location, Slot> replaced = Collections.emptyMap(); // never iterated
-        List<Effect<?, ?, ?>> waiting = List.of();
+        List<Map.Entry<Location, Stamp>> waiting = List.of();
         while (next < effects.size()) {
             var location = Location.of(effects.get(next).key());
             var before = slot(location);
@@ -467,7 +467,7 @@ public final class WorkingState implements BaseState {
                     after = conflicts(location, shown, changed).after(effect, stamp, after);
                     if (ReplacementConflicts.waits(effect)) {
                         waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
-                        waiting.add(effect);
+                        waiting.add(Map.entry(location, stamp));
                     }
                 }
                 if (effect.effect() instanceof JsonEffect json) {
@@ -486,10 +486,7 @@ public final class WorkingState implements BaseState {
             put(location, before, after);
         }
         for (var i = 0; i < waiting.size(); i++) {
-            judge(
-                    Location.of(waiting.get(i).key()),
-                    stamps.apply(waiting.get(i).offset()),
-                    changed);
+judge(waiting.get(i).getKey(), waiting.get(i).getValue(), changed);
         }
     }
 
