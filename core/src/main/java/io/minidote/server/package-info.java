@@ -4,7 +4,4 @@
 /// [Replica] assembles the parts, which lie in the packages below, and hands each input to one of
 /// them. A part keeps its state private. Others read it through an interface, and each class names
 /// all that it uses in its constructor.
-@NullMarked
 package io.minidote.server;
-
-import org.jspecify.annotations.NullMarked;

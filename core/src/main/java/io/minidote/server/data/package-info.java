@@ -2,7 +2,4 @@
 ///
 /// [Outbox] keeps the one rule of order: an action leaves only when all that it could have seen is
 /// on disk.
-@NullMarked
 package io.minidote.server.data;
-
-import org.jspecify.annotations.NullMarked;

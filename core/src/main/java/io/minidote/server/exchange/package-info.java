@@ -1,7 +1,4 @@
 /// The feeds, routes and state transfers to and from the peers.
 ///
 /// [Exchange] owns them, and others read [Transfers].
-@NullMarked
 package io.minidote.server.exchange;
-
-import org.jspecify.annotations.NullMarked;

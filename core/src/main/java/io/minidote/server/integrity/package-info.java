@@ -2,7 +2,4 @@
 /// members' data.
 ///
 /// Start reading at [IdentityCheck] for this replica, and at [FaultHandler] for its peers.
-@NullMarked
 package io.minidote.server.integrity;
-
-import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,4 @@
 ///
 /// Start reading at [Peers]. Rules read it through [Roles] and [Presence], and [Silence] has all
 /// their time limits.
-@NullMarked
 package io.minidote.server.peers;
-
-import org.jspecify.annotations.NullMarked;

@@ -3,7 +3,4 @@
 /// Start reading at [PeerReports]. The hubs share the reports of the edges ([ForwardedReports]). An
 /// edge gets no reports of distant members, and takes the stable clock from its peers
 /// ([AdoptedStability]).
-@NullMarked
 package io.minidote.server.reports;
-
-import org.jspecify.annotations.NullMarked;
