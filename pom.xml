@@ -61,6 +61,7 @@
         <minidote.entry-time>01/01/2027 12:00 PM</minidote.entry-time>
         <minidote.build>target</minidote.build>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
+        <minidote.commit-file>${project.build.directory}/commit.properties</minidote.commit-file>
         <!-- Quick tests end before optimising pays. In slow ones only the hottest code is optimised, in small units. -->
         <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
         <test.optimiser>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.optimiser>
@@ -80,30 +81,30 @@
         <!-- The processor time of each test class, in the modules that use the test classes of crdt. -->
         <minidote.test-times>${maven.multiModuleProjectDirectory}/target/test-times.txt</minidote.test-times>
 
-        <jgroups.version>5.5.7.Final</jgroups.version>
-        <zstd-jni.version>1.5.7-28</zstd-jni.version>
+        <jgroups.version>5.5.9.Final</jgroups.version>
+        <zstd-jni.version>1.6.0-3</zstd-jni.version>
         <microraft.version>0.9</microraft.version>
-        <lucene.version>10.6.0</lucene.version>
-        <netty.version>4.2.18.Final</netty.version>
+        <lucene.version>10.6.1</lucene.version>
+        <netty.version>4.2.22.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
-        <hash4j.version>0.31.0</hash4j.version>
+        <hash4j.version>0.32.0</hash4j.version>
         <tomlj.version>2.2.0</tomlj.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <logback.version>1.6.6</logback.version>
+        <logback.version>1.6.10</logback.version>
         <jspecify.version>1.0.1</jspecify.version>
         <junit.version>6.1.3</junit.version>
         <assertj.version>3.27.7</assertj.version>
-        <awaitility.version>4.3.0</awaitility.version>
+        <awaitility.version>4.4.1</awaitility.version>
         <jedis.version>8.0.2</jedis.version>
-        <lettuce.version>7.7.0.RELEASE</lettuce.version>
+        <lettuce.version>7.9.0.RELEASE</lettuce.version>
         <lincheck.version>3.7</lincheck.version>
-        <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <jazzer.version>0.30.0</jazzer.version>
         <snakeyaml.version>2.7</snakeyaml.version>
-        <jackson.version>3.2.4</jackson.version>
+        <jackson.version>3.3.1</jackson.version>
         <prometheus.version>1.10.0</prometheus.version>
-        <errorprone.version>2.52.0</errorprone.version>
-        <nullaway.version>0.14.3</nullaway.version>
+        <errorprone.version>2.54.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <google.java.format.version>2.0.0</google.java.format.version>
 
         <!-- One line, because javac takes a plugin and its options as one argument. Picocli fills the
@@ -412,23 +413,29 @@
                             </manifest>
                         </archive>
                     </configuration>
-                    <executions>
-                        <execution>
-                            <id>default-jar</id>
-                            <configuration>
-                                <excludes>
-                                    <exclude>module-info.class</exclude>
-                                </excludes>
-                            </configuration>
-                        </execution>
-                    </executions>
                 </plugin>
                 <plugin>
-                    <!-- Adds the commit and the module-info to the jar. The jar plugin would miss a new commit, and it
-                         hands a module-info to the jar tool of Maven's own JVM; that of a JDK 17 cannot read one of 25. -->
+                    <!-- Adds the commit to the jar. The jar plugin would miss a new one. -->
                     <artifactId>maven-antrun-plugin</artifactId>
-                    <version>3.1.0</version>
+                    <version>3.2.0</version>
                     <executions>
+                        <execution>
+                            <id>find-commit</id>
+                            <phase>prepare-package</phase>
+                            <goals>
+                                <goal>run</goal>
+                            </goals>
+                            <configuration>
+                                <target xmlns:unless="ant:unless">
+                                    <exec unless:set="minidote.commit" executable="sh" outputproperty="minidote.commit"
+                                          logError="true" failifexecutionfails="false" failonerror="true">
+                                        <arg file="${maven.multiModuleProjectDirectory}/deploy/commit"/>
+                                    </exec>
+                                    <property name="minidote.commit" value="unknown"/>
+                                    <echo file="${minidote.commit-file}" message="minidote.commit=${minidote.commit}"/>
+                                </target>
+                            </configuration>
+                        </execution>
                         <execution>
                             <id>complete-jar</id>
                             <phase>package</phase>
@@ -436,14 +443,7 @@
                                 <goal>run</goal>
                             </goals>
                             <configuration>
-                                <!-- Later steps use minidote.commit. -->
-                                <exportAntProperties>true</exportAntProperties>
-                                <target xmlns:if="ant:if" xmlns:unless="ant:unless">
-                                    <exec unless:set="minidote.commit" executable="sh" outputproperty="minidote.commit"
-                                          logError="true" failifexecutionfails="false" failonerror="true">
-                                        <arg file="${maven.multiModuleProjectDirectory}/deploy/commit"/>
-                                    </exec>
-                                    <property name="minidote.commit" value="unknown"/>
+                                <target xmlns:if="ant:if">
                                     <available property="jar.exists" file="${minidote.jar}"/>
                                     <loadproperties if:set="jar.exists" prefix="jar">
                                         <zipentry zipfile="${minidote.jar}" name="META-INF/MANIFEST.MF"/>
@@ -466,7 +466,6 @@
                                         <copy file="${minidote.jar}" tofile="${jar.copy}" overwrite="true"/>
                                         <jar destfile="${jar.copy}" update="true" modificationtime="${minidote.entry-time}"
                                              compress="false" keepcompression="true" comment="${jar.padding}">
-                                            <fileset dir="${project.build.outputDirectory}" includes="module-info.class"/>
                                             <manifest>
                                                 <attribute name="Minidote-Commit" value="${minidote.commit}"/>
                                             </manifest>
@@ -491,16 +490,6 @@
                     <configuration>
                         <parameters>true</parameters>
                         <showWarnings>true</showWarnings>
-                        <compilerArgs>
-                            <!-- Maven on a JDK 25 compiles in its own JVM, with the options of .mvn/jvm.config. On another
-                                 JDK it starts a compiler for each module, with these options. -->
-                            <arg>-J-XX:TieredStopAtLevel=1</arg>
-                            <arg>-J-XX:+UseSerialGC</arg>
-                            <arg>-J-Xms512m</arg>
-                            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-                            <arg>-J-XX:+UseTransparentHugePages</arg>
-                            <arg>-J-Xlog:pagesize=off</arg>
-                        </compilerArgs>
                     </configuration>
                     <executions>
                         <execution>
@@ -514,7 +503,7 @@
                 </plugin>
                 <plugin>
                     <artifactId>maven-surefire-plugin</artifactId>
-                    <version>3.6.1</version>
+                    <version>3.7.0</version>
                     <configuration>
                         <useModulePath>false</useModulePath>
                         <groups>${test.tags}</groups>
@@ -546,7 +535,7 @@
                 <plugin>
                     <groupId>com.diffplug.spotless</groupId>
                     <artifactId>spotless-maven-plugin</artifactId>
-                    <version>3.11.0</version>
+                    <version>3.12.0</version>
                     <configuration>
                         <java>
                             <includes>
@@ -567,7 +556,7 @@
         <plugins>
             <plugin>
                 <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.7.0</version>
+                <version>3.8.0</version>
                 <executions>
                     <execution>
                         <id>what-the-build-needs</id>
@@ -577,11 +566,11 @@
                         <configuration>
                             <rules>
                                 <requireMavenVersion>
-                                    <version>[3.8.7,)</version>
+                                    <version>[3.10,)</version>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
-                                    <version>[17,)</version>
-                                    <message>Maven itself needs Java 17 or newer here; the code is compiled by a JDK 25 or newer, which is looked for on its own.</message>
+                                    <version>[25,)</version>
+                                    <message>Maven has to run on a JDK 25 or newer: set JAVA_HOME to one.</message>
                                 </requireJavaVersion>
                                 <banDuplicatePomDependencyVersions/>
                             </rules>
@@ -590,19 +579,15 @@
                 </executions>
             </plugin>
             <plugin>
-                <!-- This goal is not marked as thread-safe, and Maven would warn of that for each module. The modules
-                     share only its list of JDKs, which the run for this parent writes first. So .mvn/jvm.config
-                     turns the warning off. Check the mark of a new plugin yourself. -->
-                <artifactId>maven-toolchains-plugin</artifactId>
-                <version>3.3.0</version>
+                <groupId>com.diffplug.spotless</groupId>
+                <artifactId>spotless-maven-plugin</artifactId>
                 <executions>
                     <execution>
+                        <id>format-check</id>
+                        <phase>${format.phase}</phase>
                         <goals>
-                            <goal>select-jdk-toolchain</goal>
+                            <goal>check</goal>
                         </goals>
-                        <configuration>
-                            <version>[25,)</version>
-                        </configuration>
                     </execution>
                 </executions>
             </plugin>
@@ -624,6 +609,26 @@
                                 <truncate file="${minidote.missing-programs}" mkdirs="true"/>
                                 <truncate file="${minidote.test-times}"/>
                             </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <!-- Later steps use minidote.commit. Ant's own export would warn of every other property. -->
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>properties-maven-plugin</artifactId>
+                <version>1.5.0</version>
+                <executions>
+                    <execution>
+                        <id>read-commit</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>read-project-properties</goal>
+                        </goals>
+                        <configuration>
+                            <files>
+                                <file>${minidote.commit-file}</file>
+                            </files>
                         </configuration>
                     </execution>
                 </executions>
@@ -664,7 +669,6 @@
                              there is only one, in ten modules: MicroRaft declares no module name. -->
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>properties-maven-plugin</artifactId>
-                        <version>1.2.1</version>
                         <executions>
                             <execution>
                                 <id>warnings</id>
@@ -686,16 +690,7 @@
                             <artifactId>maven-compiler-plugin</artifactId>
                             <configuration>
                                 <compilerArgs combine.children="append">
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                                    <!-- The compiler runs in Maven's JVM. .mvn/jvm.config opens it to Error Prone. -->
                                     <!-- Automatic modules are a fact (JGroups, tomlj); serialVersionUID, explicit
                                          constructors, idle processors and transitive requires do not matter here. -->
                                     <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-serial,-missing-explicit-ctor,-processing,-classfile,-exports</arg>
@@ -766,7 +761,7 @@
             </build>
         </profile>
         <profile>
-            <!-- What a public repository wants beside each jar: JAVA_HOME=<jdk 25> mvn -Prelease install. -->
+            <!-- What a public repository wants beside each jar: mvn -Prelease install. -->
             <id>release</id>
             <properties>
                 <!-- Otherwise install would skip a jar that differs from the installed one only by its commit. -->
@@ -775,27 +770,8 @@
             <build>
                 <plugins>
                     <plugin>
-                        <artifactId>maven-enforcer-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>what-a-release-needs</id>
-                                <goals>
-                                    <goal>enforce</goal>
-                                </goals>
-                                <configuration>
-                                    <rules>
-                                        <requireJavaVersion>
-                                            <version>[25,)</version>
-                                            <message>The javadoc plugin reads classes in Maven's own JVM: set JAVA_HOME to a JDK 25 or newer.</message>
-                                        </requireJavaVersion>
-                                    </rules>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
                         <artifactId>maven-source-plugin</artifactId>
-                        <version>3.4.0</version>
+                        <version>3.5.0</version>
                         <configuration>
                             <forceCreation>true</forceCreation>
                             <archive>
@@ -853,30 +829,6 @@
                     <scope>test</scope>
                 </dependency>
             </dependencies>
-        </profile>
-        <profile>
-            <!-- The formatter runs inside Maven's own JVM and needs the javac of a JDK 25 there. -->
-            <id>format-check</id>
-            <activation>
-                <jdk>[25,26)</jdk>
-            </activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>com.diffplug.spotless</groupId>
-                        <artifactId>spotless-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>format-check</id>
-                                <phase>${format.phase}</phase>
-                                <goals>
-                                    <goal>check</goal>
-                                </goals>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
         </profile>
     </profiles>
 </project>

@@ -194,7 +194,7 @@
                                     </filterchain>
                                 </loadfile>
                                 <echo if:set="missing" level="warning"
-                                      message="Some tests were skipped. They need these programs (commands for Debian 12):${line.separator}${missing}"/>
+                                      message="Some tests were skipped. They need these programs (on Debian 12):${line.separator}${missing}"/>
                                 <condition property="quick">
                                     <equals arg1="${test.tags}" arg2="!slow"/>
                                 </condition>

@@ -69,7 +69,7 @@
                     <!-- mvn spotless:apply visits every module, and this one has no parent. -->
                     <groupId>com.diffplug.spotless</groupId>
                     <artifactId>spotless-maven-plugin</artifactId>
-                    <version>3.11.0</version>
+                    <version>3.12.0</version>
                 </plugin>
             </plugins>
         </pluginManagement>

@@ -15,13 +15,13 @@
 
     <properties>
         <!-- Those of the Boot in spring-boot.version. The example runs on both generations of Boot. -->
-        <spring.version>7.1.0</spring.version>
+        <spring.version>7.1.1</spring.version>
         <spring-session.version>4.2.0</spring-session.version>
-        <spring-security.version>7.2.0</spring-security.version>
-        <micrometer.version>1.18.0</micrometer.version>
+        <spring-security.version>7.2.1</spring-security.version>
+        <micrometer.version>1.18.1</micrometer.version>
         <servlet.version>6.1.0</servlet.version>
         <spring-boot3.version>3.5.16</spring-boot3.version>
-        <jackson2.version>2.22.3</jackson2.version>
+        <jackson2.version>2.23.1</jackson2.version>
     </properties>
 
     <dependencies>

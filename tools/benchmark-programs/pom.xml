@@ -15,7 +15,7 @@
 
     <properties>
         <jmh.version>1.37</jmh.version>
-        <pekko.version>1.7.0</pekko.version>
+        <pekko.version>1.7.1</pekko.version>
         <hazelcast.version>5.7.0</hazelcast.version>
         <kotlinx.collections.version>0.5.2</kotlinx.collections.version>
         <minidote.jar>${project.build.directory}/programs/minidote-benchmark-programs.jar</minidote.jar>

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/// Programs that tests need beside the JDK. `.ci/run` installs all of them.
+/// Programs that tests need beside the JDK. `.ci/run` installs all but Maven and Node.js.
 ///
 /// A test is skipped if its program is missing or has another version. The build ends with the list
 /// of these programs.
@@ -44,11 +44,11 @@ public enum Program {
             "golang-go golang-github-gomodule-redigo-dev",
             "go version && test -d /usr/share/gocode/src/github.com/gomodule/redigo"),
     STRACE("strace", "strace", "strace -V"),
-    MAVEN("mvn on the PATH", "maven", "command -v mvn"),
+    MAVEN("mvn on the PATH", new Download("maven.apache.org"), "command -v mvn"),
     NPM(
-            "npm with Node.js 18 or newer",
-            "nodejs npm",
-            "command -v npm && node --version | grep -E '^v(1[89]|[2-9][0-9])'"),
+            "npm with Node.js 26 or newer",
+            new Download("nodejs.org"),
+            "command -v npm && node --version | grep -E '^v(2[6-9]|[3-9][0-9])'"),
     CELERY("Celery 5", "celery python3-redis", python("celery", 5)),
     RQ("RQ 1", "python3-rq", python("rq", 1)),
     LIMITS("limits 2 for Python", "python3-limits python3-redis", python("limits", 2)),
@@ -86,6 +86,9 @@ public enum Program {
         }
     }
 
+    /// A program of which Debian 12 has only an older version.
+    private record Download(String site) {}
+
     private final String title;
     private final String remedy;
     private final String probe;
@@ -98,6 +101,13 @@ public enum Program {
         this.probe = probe;
         remedy = "apt install " + packages;
         server = packages;
+    }
+
+    Program(String title, Download download, String probe) {
+        this.title = title;
+        this.probe = probe;
+        remedy = "install it from " + download.site();
+        server = title;
     }
 
     Program(String title, Conda conda) {

@@ -16,7 +16,7 @@ public final class NettyVersion {
         } catch (ClassNotFoundException _) {
             throw new IllegalStateException(
                     "Minidote's ports need Netty 4.2, but the program has an older one. Spring Boot"
-                            + " 3 chooses Netty 4.1: set the property netty.version to 4.2.18.Final"
+                            + " 3 chooses Netty 4.1: set the property netty.version to 4.2.22.Final"
                             + " or newer in the build, or import that version of io.netty:netty-bom"
                             + " before Boot's versions");
         }

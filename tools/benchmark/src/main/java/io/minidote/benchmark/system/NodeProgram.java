@@ -21,7 +21,7 @@ public final class NodeProgram {
         for (var program : List.of("node", "npm")) {
             if (!Shell.has(program)) {
                 throw new IOException(
-                        "there is no %s on the PATH (Debian and Ubuntu: apt install nodejs npm)"
+                        "there is no %s on the PATH (install Node.js 26, from nodejs.org)"
                                 .formatted(program));
             }
         }
