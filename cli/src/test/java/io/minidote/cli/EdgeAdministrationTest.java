@@ -121,6 +121,21 @@ class EdgeAdministrationTest {
         assertThat(call(edge, "EXISTS|kept")).isEqualTo(new Reply.Number(1));
     }
 
+    /// The script runs at the leader, which is a hub.
+    @Test
+    void strongScriptFlushesNothing() throws IOException {
+        call(hub, "MINIDOTE.ADMIN|strong|add|lock:*");
+        await().atMost(PATIENCE).until(() -> call(edge, "INCR|lock:a") instanceof Reply.Number);
+
+        assertThat(call(edge, "EVAL|redis.call('incr', KEYS[1]) redis.call('flushall')|1|lock:a"))
+                .asString()
+                .contains("send this request to a hub");
+        assertThat(call(hub, "EXISTS|kept")).isEqualTo(new Reply.Number(1));
+        assertThat(call(edge, "MINIDOTE.ADMIN|strong|remove|lock:*"))
+                .asString()
+                .contains("at a hub");
+    }
+
     @Test
     void transactionWithAdministrationChangesNothing() throws IOException {
         for (var request : List.of("FLUSHALL", "FUNCTION|FLUSH")) {

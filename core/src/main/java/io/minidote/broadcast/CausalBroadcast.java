@@ -42,7 +42,7 @@ public final class CausalBroadcast<P> {
         GAP,
         /// It would have to wait, and the queues are full.
         NO_ROOM,
-        /// The [filter][#admitOnly] does not let it in.
+        /// The [filter][#admitOnly] or the [check][#checkTwice] does not let it in.
         REFUSED,
         /// It has not seen the stable events, so its origin has lost events that it had reported.
         UNSEEN_STABLE,
@@ -124,6 +124,7 @@ public final class CausalBroadcast<P> {
     private long waitingBytes;
     private String malformed = "";
     private Predicate<Tagged<P>> admits = _ -> true;
+    private Predicate<Tagged<P>> passes = _ -> true;
 
     /// @param heads the end of each origin's stream when this replica stopped
     /// @param limit maximum bytes of waiting transactions
@@ -144,6 +145,12 @@ public final class CausalBroadcast<P> {
     /// From now on, takes in only those transactions of peers that pass a filter.
     public void admitOnly(Predicate<Tagged<P>> filter) {
         admits = filter;
+    }
+
+    /// From now on, transactions of peers must pass a check when they are taken in, and again when
+    /// their wait ends.
+    public void checkTwice(Predicate<Tagged<P>> check) {
+        passes = check;
     }
 
     /// From now on, delivers waiting transactions only while a condition holds. The others remain
@@ -377,7 +384,7 @@ public final class CausalBroadcast<P> {
     private Receipt take(Delivery<P> delivery, long mayWait, Consumer<Delivery<P>> deliver) {
         var tagged = delivery.tagged();
         var origin = tagged.first().replica();
-        if (!admits.test(tagged)) {
+        if (!passes.test(tagged) || !admits.test(tagged)) {
             return Receipt.REFUSED;
         }
         if (!queues.containsKey(origin) && delivered.covers(tagged.after())) {
@@ -425,7 +432,7 @@ public final class CausalBroadcast<P> {
             var origin = ready.remove();
             var queue = queue(origin);
             var first = queue.getFirst().tagged();
-            if (!hasSeenStable(first) || !history.hasPastOf(first)) {
+            if (!passes.test(first) || !hasSeenStable(first) || !history.hasPastOf(first)) {
                 drop(origin);
                 continue;
             }

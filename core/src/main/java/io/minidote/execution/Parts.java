@@ -32,6 +32,13 @@ public final class Parts {
         return bucket.equals(Upgrade.BUCKET) && key.startsWith(PREFIX);
     }
 
+    /// Whether an object holds a part of this origin.
+    public static boolean isPartOf(ReplicaId origin, Key<?, ?, ?> key) {
+        return isPart(key.bucket(), key.key())
+                && key.type() == StringValue.TYPE
+                && key.key().text().endsWith(" of " + origin);
+    }
+
     private static Key<StringValue, StringValue.Operation, StringValue.Effect> key(
             ReplicaId origin, int index) {
         return new Key<>(
@@ -56,12 +63,26 @@ public final class Parts {
 
     /// Removes the parts of an origin from the state, and returns them.
     public static List<Bytes> take(WorkingState state, ReplicaId origin) {
+        var parts = read(state, origin);
+        for (var i = 0; i < parts.size(); i++) {
+            state.put(key(origin, i), StringValue.EMPTY);
+        }
+        return parts;
+    }
+
+    private static List<Bytes> read(WorkingState state, ReplicaId origin) {
         var parts = new ArrayList<Bytes>();
         for (var key = key(origin, 0); state.get(key).exists(); key = key(origin, parts.size())) {
             parts.add(state.get(key).value());
-            state.put(key, StringValue.EMPTY);
         }
         return parts;
+    }
+
+    /// The result that [#assemble] would have now. The parts stay.
+    public static Tagged<Transaction> preview(WorkingState state, Tagged<Transaction> tagged) {
+        return tagged.payload() instanceof Transaction.Assembled(var count)
+                ? assemble(read(state, tagged.first().replica()), count, tagged)
+                : tagged;
     }
 
     /// The transaction to apply in place of a delivered one. Parts that make no sense change

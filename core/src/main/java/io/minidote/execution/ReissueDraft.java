@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// The effects that reissue an update of a forgotten replica. It changes no data.
 ///
@@ -47,6 +48,7 @@ public final class ReissueDraft {
     private final ArchivedKeys keys;
     private final Stamp start;
     private final HybridTime now;
+    private final Predicate<Effect<?, ?, ?>> belongsToHubs;
     private final ArchivedPast past;
     private final RivalValues rivals;
     private final boolean sawUnsent;
@@ -62,6 +64,7 @@ public final class ReissueDraft {
     /// @param archived the update with all its effects
     /// @param start the stamp of the first dot, with the time of the original
     /// @param now decides which keys have expired
+    /// @param belongsToHubs the effects that this replica may not issue, because it is an edge
     public ReissueDraft(
             WorkingState state,
             Tagged<Transaction> update,
@@ -69,7 +72,9 @@ public final class ReissueDraft {
             ReissuedDots dots,
             ArchivedKeys keys,
             Stamp start,
-            HybridTime now) {
+            HybridTime now,
+            Predicate<Effect<?, ?, ?>> belongsToHubs) {
+        this.belongsToHubs = belongsToHubs;
         this.state = state;
         this.update = update;
         this.dots = dots;
@@ -216,6 +221,9 @@ public final class ReissueDraft {
         if (isPosition(effect.key().bucket())) {
             return Prepared.refused(
                     "it belongs to an import or a move, which may have continued at another member");
+        }
+        if (belongsToHubs.test(effect)) {
+            return Prepared.refused("this node is an edge, and only hubs administer the cluster");
         }
         if (effect.removes() && update.time().equals(HybridTime.ZERO)) {
             return Prepared.refused("it removes data, and the log no longer tells which");

@@ -19,6 +19,7 @@ public final class RequestConditions implements Writing.Conditions {
     boolean allowsMargin;
     boolean isImport;
     private boolean isLoad;
+    private boolean isForEdge;
 
     RequestConditions(TransactionBuilder request) {
         this.request = request;
@@ -79,6 +80,15 @@ public final class RequestConditions implements Writing.Conditions {
     @Override
     public boolean isStrong() {
         return strong().isOrigin(request.start().dot().replica());
+    }
+
+    public void markAsForEdge() {
+        isForEdge = true;
+    }
+
+    @Override
+    public boolean isForEdge() {
+        return isForEdge;
     }
 
     @Override

@@ -230,9 +230,15 @@ public record Upgrade(
         return required.getOrDefault(member, 0);
     }
 
-    /// The lowest level with which a replica may join.
+    /// The lowest level with which a replica may join. Edges admit no replica, so their
+    /// requirements bind no hub.
     public int requiredToJoin() {
-        return required.isEmpty() ? 0 : Collections.max(required.values());
+        var countsEdges = !Capability.JUDGED_EDGES.isIn(level());
+        return members.stream()
+                .filter(member -> countsEdges || !edges.contains(member))
+                .mapToInt(this::requiredBy)
+                .max()
+                .orElse(0);
     }
 
     /// The highest level of the effects and states that may be written. Stored announcements may be

@@ -15,11 +15,23 @@ public record Faults(
 
     /// An update that is refused, or can't be decoded or applied. Later updates of its origin wait,
     /// and so do those that depend on it.
-    ///
-    /// @param isOfCopy whether a restored or copied disk is the cause
-    public record Held(Dot update, String why, boolean isOfCopy) {
+    public record Held(Dot update, String why, Cause cause) {
+
+        public enum Cause {
+            /// It can't be decoded or applied.
+            FAILURE,
+            /// A restored or copied disk has written.
+            COPY,
+            /// Its origin is an edge, and only hubs may issue it.
+            ADMINISTRATION
+        }
+
         public Held(Dot update, String why) {
-            this(update, why, false);
+            this(update, why, Cause.FAILURE);
+        }
+
+        public boolean isOfCopy() {
+            return cause == Cause.COPY;
         }
     }
 

@@ -116,6 +116,10 @@ public interface Writing {
         /// Whether this is a strong transaction: the group orders it.
         boolean isStrong();
 
+        /// Whether this is a strong transaction for a client of an edge. It may run at a hub, but
+        /// must administer nothing.
+        boolean isForEdge();
+
         /// Has the request run as a strong transaction even if it changes no strong key, because
         /// its answer depends on one.
         void requireStrong();

@@ -12,6 +12,7 @@ import io.minidote.shard.Shard;
 import io.minidote.shard.ShardMap;
 import io.minidote.shard.Slots;
 import io.minidote.state.MoveFact.Phase;
+import io.minidote.transaction.Effect;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -99,6 +100,17 @@ public final class Move {
             }
         }
         return facts.isEmpty() ? NONE : new Move(facts);
+    }
+
+    /// Whether an effect adds nothing but confirmations of this member.
+    public static boolean onlyConfirms(ReplicaId member, Effect<?, ?, ?> effect) {
+        return effect.key().equals(KEY)
+                && effect.effect() instanceof GrowOnlySet.Operation.Add(var elements)
+                && elements.stream()
+                        .allMatch(element ->
+                                MoveFact.read(element) instanceof Decoded.Value<MoveFact>(var fact)
+                                        && fact.phase() == Phase.CONFIRMED
+                                        && fact.by().replica().equals(member));
     }
 
     /// An arrival is final: it wins over a concurrent new attempt of the same move.

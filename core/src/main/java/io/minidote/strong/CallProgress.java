@@ -30,7 +30,7 @@ record CallProgress(long process, long done, long since) {
         return new CallProgress(in.readLong(), in.readVarint(), in.readVarint());
     }
 
-    private static Key<
+    static Key<
                     LastWriterWinsRegister,
                     LastWriterWinsRegister.Operation,
                     LastWriterWinsRegister.Operation>

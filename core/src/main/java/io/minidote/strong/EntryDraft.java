@@ -23,7 +23,9 @@ import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
+import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.GroupLag;
+import io.minidote.state.ReservedBuckets;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Announcement;
@@ -116,12 +118,13 @@ final class EntryDraft {
     }
 
     /// Runs the call with this number, unless it has to wait for memory.
-    @Nullable Object run(Intent intent, long number, Postponed latest) {
+    @Nullable Object run(ReplicaId asker, Intent intent, long number, Postponed latest) {
         if (number == latest.number && host.shortage().mayPass()) {
             return null;
         }
         return run(
                 intent,
+                host.judges(asker) ? asker : null,
                 () -> {
                     var isFirst = number > latest.number;
                     latest.number = Math.max(number, latest.number);
@@ -130,14 +133,16 @@ final class EntryDraft {
     }
 
     @Nullable Object run(Intent intent) {
-        return run(intent, () -> Fate.REFUSED);
+        return run(intent, null, () -> Fate.REFUSED);
     }
 
     /// Runs a call.
     ///
+    /// @param edge the asking node, if it has only the [EdgeRights]
     /// @return its result, a [Response], or [Intent.Outcome.Expects]; null if it has to wait for
     ///   the next entry
-    private @Nullable Object run(Intent intent, Supplier<Fate> withdrawal) {
+    private @Nullable Object run(
+            Intent intent, @Nullable ReplicaId edge, Supplier<Fate> withdrawal) {
         var request = intent.facts().request();
         if (isFull || request.isPresent() && !ids.add(request.get().id())) {
             return null;
@@ -162,6 +167,9 @@ final class EntryDraft {
         builder.strongWrites()
                 .inGroup(host.stability().stable(), GroupLag.passed(host.head(group)));
         builder.conditions().holdExpiry(groupTime.millis());
+        if (edge != null) {
+            builder.conditions().markAsForEdge();
+        }
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());
         host.shortage().begin(withdrawal);
@@ -175,7 +183,11 @@ final class EntryDraft {
                 switch (outcome) {
                     case Intent.Outcome.Done(Response response) -> response;
                     case Intent.Outcome.Done(var done) ->
-                            commit(builder, known.isPresent() ? Optional.empty() : request, done);
+                            commit(
+                                    builder,
+                                    known.isPresent() ? Optional.empty() : request,
+                                    done,
+                                    edge);
                     case Intent.Outcome.Refused(var why) -> new Response.Refused(why);
                     case Intent.Outcome.Expects expects -> expects;
                 };
@@ -227,10 +239,16 @@ final class EntryDraft {
     }
 
     private @Nullable Object commit(
-            TransactionBuilder builder, Optional<NamedRequest> request, Object result) {
+            TransactionBuilder builder,
+            Optional<NamedRequest> request,
+            Object result,
+            @Nullable ReplicaId edge) {
         var effects = builder.end();
         if (effects.isEmpty() && request.isEmpty() && builder.announced().isEmpty()) {
             return fits(Answers.length(result)) ? result : exceeds();
+        }
+        if (edge != null && EdgeRights.breach(edge, effects, builder.announced()).isPresent()) {
+            return new Response.Refused(ReservedBuckets.ONLY_AT_HUBS);
         }
         var tooNew = host.needsUpgrade(effects);
         if (tooNew != null) {

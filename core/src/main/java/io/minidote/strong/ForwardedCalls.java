@@ -81,7 +81,9 @@ final class ForwardedCalls {
                 return true;
             }
             var result =
-                    intent == null ? null : draft.run(intent, next + results.size(), postponed);
+                    intent == null
+                            ? null
+                            : draft.run(asker, intent, next + results.size(), postponed);
             if (result == null) {
                 break;
             }

@@ -1,6 +1,7 @@
 package io.minidote.strong;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
@@ -110,6 +111,17 @@ public final class Host {
 
     Roles roles() {
         return peers;
+    }
+
+    /// Whether the calls of a member have only the [io.minidote.server.data.EdgeRights]. An edge
+    /// judges its own calls at every format level.
+    boolean judges(ReplicaId asker) {
+        return peers.isEdge(asker)
+                && (asker.equals(self) || Capability.JUDGED_EDGES.isIn(data.level()));
+    }
+
+    void note(String text) {
+        output.note(text);
     }
 
     WorkingState state() {

@@ -3,18 +3,26 @@ package io.minidote.strong;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
+import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Expired;
 import io.minidote.replica.Action;
+import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
+import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Makes and proposes the entries while this replica leads. One entry is in flight, and the next
@@ -35,6 +43,9 @@ final class Leader {
 
     /// By the name of the node.
     private final Map<String, ForwardedCalls> forwarded = new TreeMap<>();
+
+    /// The edges whose administration is in the log of this node.
+    private final Set<ReplicaId> refused = new TreeSet<>();
 
     private @Nullable GroupEntry entry;
 
@@ -101,7 +112,42 @@ final class Leader {
                 && GroupEntry.read(quorum.group, offer.entry())
                         instanceof Decoded.Value<GroupEntry>(var offered)
                 && offered.base() == counter()) {
-            begin(offered);
+            var breach = host.judges(from) ? breach(from, offered) : Optional.<String>empty();
+            if (breach.isEmpty()) {
+                begin(offered);
+            } else {
+                refuse(from, breach.get());
+            }
+        }
+    }
+
+    /// The administration in the entry of an edge.
+    private Optional<String> breach(ReplicaId edge, GroupEntry offered) {
+        var progress = CallProgress.key(quorum.group, edge);
+        var head = host.head(quorum.group);
+        for (var frame : offered.frames()) {
+            if (!(FrameCodec.read(frame, head)
+                            instanceof Decoded.Value<Tagged<Transaction>>(var tagged)
+                    && tagged.payload() instanceof Transaction.Changes changes)) {
+                return Optional.of("has more than changes of objects");
+            }
+            var effects = changes.effects().stream().filter(it -> !it.key().equals(progress));
+            var breach = EdgeRights.breach(edge, effects.toList(), changes.announced());
+            if (breach.isPresent()) {
+                return breach;
+            }
+            head = Head.of(tagged);
+        }
+        return Optional.empty();
+    }
+
+    private void refuse(ReplicaId edge, String breach) {
+        forwarded.remove(edge.name());
+        if (refused.add(edge)) {
+            host.note(
+                    ("refusing a strong write of the edge %s: it %s, but only hubs administer the"
+                                    + " cluster. Run minidote expel %s at a hub")
+                            .formatted(edge, breach, edge.name()));
         }
     }
 

@@ -142,7 +142,12 @@ final class OwnCalls {
                     "the open calls in %s have a gap",
                     group);
             var intent = call.command.isPresent() ? host.intent(call.command.get()) : call.intent;
-            var result = draft.run(intent == null ? UNREADABLE : intent, call.number, postponed);
+            var result =
+                    draft.run(
+                            host.self(),
+                            intent == null ? UNREADABLE : intent,
+                            call.number,
+                            postponed);
             if (result == null) {
                 break;
             }

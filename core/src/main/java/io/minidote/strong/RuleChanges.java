@@ -123,7 +123,7 @@ final class RuleChanges {
         }
         if (peers.isEdge()) { // the issuer may become the first voter
             return new Response.Refused(
-                    "this node is an edge: add patterns of strong keys, and restart their group, at a hub");
+                    "this node is an edge: add and remove patterns of strong keys, and restart their group, at a hub");
         }
         var keys = data.strong();
         var first = data.nextDot();

@@ -172,7 +172,8 @@ public final class StrongHandler implements Writer.StrongPath {
                             });
             case Input.ChangeRule(var id, var rule, var adds) ->
                     output.reply(id, rules.change(rule, adds));
-            case Input.RemoveRule(var id, var rule) when data.strong().has(rule) ->
+            case Input.RemoveRule(var id, var rule)
+                    when data.strong().has(rule) && !peers.isEdge() ->
                     run(id, new Rules.Removal(rule));
             case Input.RemoveRule(var id, var rule) -> output.reply(id, rules.change(rule, false));
             case Input.WantRules(var wanted) -> rules.want(wanted);

@@ -13,6 +13,8 @@ public enum Capability {
     NAMED_RUNS(8),
     /// An edge fetches a state in place of a transaction beyond its `limit.transaction`.
     OWN_LIMITS_OF_EDGES(8),
+    /// Hubs take no administration from an edge.
+    JUDGED_EDGES(8),
     /// Moves in a sequence that name the places which they leave, and rotations of lists as moves.
     PLACED_MOVES(8),
     /// Objects of merge patches that compete with other values by time, and ranks of edits by time.

@@ -217,6 +217,7 @@ public final class ExpiryCollector implements ExpiredKeys {
         var expired = find(time.expiry().millis(), settings.expiring().keys());
         var found = expired.size();
         hasStrong |= expired.removeIf(this::isStrong);
+        expired.removeIf(each -> settings.isEdge() && !EdgeRights.isOpen(each.location()));
         if (2 * expired.size() < found) {
             nextSearch = time.steady().plus(settings.limits().reportEvery());
         }

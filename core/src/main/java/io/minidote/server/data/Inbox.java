@@ -47,6 +47,18 @@ public final class Inbox {
         broadcast.admitOnly(filter);
     }
 
+    /// See [CausalBroadcast#checkTwice].
+    public void checkTwice(Predicate<Tagged<Transaction>> check) {
+        broadcast.checkTwice(check);
+    }
+
+    /// The transaction that would be applied for this one, as far as its parts are delivered.
+    public Transaction preview(Tagged<Transaction> tagged) {
+        return data.delivered().covers(tagged.after())
+                ? Parts.preview(data.state, tagged).payload()
+                : tagged.payload();
+    }
+
     /// See [CausalBroadcast#read].
     public List<Arrival<Transaction>> read(List<Frame> frames) {
         return broadcast.read(frames);

@@ -63,14 +63,14 @@ public final class UnconfirmedExpiries {
     }
 
     /// A successor overwrites the record of its predecessor.
-    private Key<LastWriterWinsRegister, Operation, Operation> key() {
-        var name = Bytes.of("unconfirmed time of " + self.name());
+    static Key<LastWriterWinsRegister, Operation, Operation> key(String node) {
+        var name = Bytes.of("unconfirmed time of " + node);
         return new Key<>(Upgrade.BUCKET, name, LastWriterWinsRegister.TYPE);
     }
 
     /// Reads the record from the data: after the replay, and when a new one is issued.
     public void read() {
-        for (var entry : data.get(key()).assigned().entries()) {
+        for (var entry : data.get(key(self.name())).assigned().entries()) {
             if (entry.replica().equals(self)) {
                 var millis = Long.parseLong(entry.value().value().text());
                 recorded = new Recorded(entry.dot().counter(), Instant.ofEpochMilli(millis));
@@ -95,7 +95,7 @@ public final class UnconfirmedExpiries {
             return Optional.empty();
         }
         var millis = Bytes.of(Long.toString(request.time().millis()));
-        var assign = new Effect<>(0, key(), new Operation.Assign(millis));
+        var assign = new Effect<>(0, key(self.name()), new Operation.Assign(millis));
         return Optional.of(new Transaction.Changes(List.of(assign)));
     }
 

@@ -79,6 +79,8 @@ public final class Writer implements Issuer {
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
 
+    private static final Response ONLY_AT_HUBS = new Response.Refused(ReservedBuckets.ONLY_AT_HUBS);
+
     /// Never sent: the request is made again, with dots left to its parts.
     private static final Response NEEDS_PARTS = new Response.Refused("too long for one frame");
 
@@ -504,10 +506,7 @@ public final class Writer implements Issuer {
                 need == CopyNeed.ALWAYS
                         || need == CopyNeed.IF_CHANGED
                                 && (once.isPresent() || !builder.effects().isEmpty());
-        var early =
-                peers.isEdge() && administers(builder.effects())
-                        ? new Response.Refused(ReservedBuckets.ONLY_AT_HUBS)
-                        : strong.get().refusal(builder.effects());
+        var early = strong.get().refusal(builder.effects());
         if (early == null && needsCopies) {
             early = copies.refusal();
         }
@@ -529,10 +528,6 @@ public final class Writer implements Issuer {
         return true;
     }
 
-    private static boolean administers(List<Effect<?, ?, ?>> effects) {
-        return effects.stream().anyMatch(effect -> ReservedBuckets.belongsToHubs(effect.key()));
-    }
-
     /// Checks a request that has ended, and applies it.
     ///
     /// @return the refusal, if there is one
@@ -540,6 +535,9 @@ public final class Writer implements Issuer {
         var effects = builder.effects();
         if (effects.isEmpty() && once.isEmpty() && builder.announced().isEmpty()) {
             return null;
+        }
+        if (peers.isEdge() && EdgeRights.breach(self, effects, builder.announced()).isPresent()) {
+            return ONLY_AT_HUBS;
         }
         if (!mayWrite(effects)) {
             return new Response.Refused(notYet());
@@ -659,6 +657,9 @@ public final class Writer implements Issuer {
         shared.end();
         if (!life.may(Work.ISSUE)) {
             return Optional.of(life.loading());
+        }
+        if (peers.isEdge() && EdgeRights.breach(self, transaction).isPresent()) {
+            return Optional.of(ONLY_AT_HUBS);
         }
         var tagged = data.broadcast.tag(self, dots, data.delivered(), time.next(), transaction);
         var own = frames.encode(tagged);

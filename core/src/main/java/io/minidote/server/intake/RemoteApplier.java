@@ -59,6 +59,7 @@ public final class RemoteApplier {
     private final Evictor evictor;
     private final ExpiryCollector expiries;
     private final BriefFrames briefs;
+    private final EdgeGate gate;
 
     /// Number of frames beyond `limit.transaction`. Frames behind a lost message, or without room
     /// for the moment, are normal after a cut or a restart, and don't count.
@@ -117,6 +118,8 @@ public final class RemoteApplier {
         this.conflicts = conflicts;
         this.admissions = admissions;
         this.peerReports = peerReports;
+        gate = new EdgeGate(self, data, inbox, heldOrigins, output);
+        inbox.checkTwice(gate::passes);
         briefs =
                 new BriefFrames(
                         settings,
@@ -124,7 +127,7 @@ public final class RemoteApplier {
                         output,
                         inbox,
                         histories,
-                        (from, frame) -> receive(from, Arrival.unread(frame)));
+                        (from, frame) -> receive(from, from, Arrival.unread(frame)));
     }
 
     public long briefBytes() {
@@ -185,7 +188,7 @@ public final class RemoteApplier {
             if (briefs.holdBehind(sender, frame, updates.run())) {
                 isHeld = true;
             } else if (histories.continues(sender, frame, updates.run())) {
-                fresh |= receive(sender, arrivals.get(i));
+                fresh |= receive(sender, from, arrivals.get(i));
             } else {
                 break;
             }
@@ -286,8 +289,9 @@ public final class RemoteApplier {
         exchange.feeds().received(from, origin, end, fresh, data.taken());
     }
 
+    /// @param via the peer that has passed it on for `from`, or `from` itself
     /// @return whether the frame was new, and is delivered or waits for others
-    private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
+    private boolean receive(ReplicaId from, ReplicaId via, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
         if (!life.may(Work.ACCEPT_PEERS) || conflicts.contains(from) || !mayTake(from, frame)) {
             return false;
@@ -313,6 +317,7 @@ public final class RemoteApplier {
             if (!makeWayFor(decoded)) {
                 return dropForRoom();
             }
+            gate.arrives(via, frame);
             receipt = inbox.receive(decoded, this::deliver);
         } catch (FrameReservation.Missing missing) {
             dropFor(missing);

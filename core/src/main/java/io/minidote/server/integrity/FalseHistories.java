@@ -411,7 +411,7 @@ public final class FalseHistories {
         for (var conflict : conflicts.all().values()) {
             why(conflict.proof())
                     .filter(_ -> !data.delivered().contains(conflict.at()))
-                    .map(why -> new Faults.Held(conflict.at(), why, true))
+                    .map(why -> new Faults.Held(conflict.at(), why, Faults.Held.Cause.COPY))
                     .ifPresent(it -> held.putIfAbsent(conflict.at().replica(), it));
         }
         return List.copyOf(held.values());

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The origins whose next update can't be decoded or applied, or depends on another history.
+/// The origins whose next update can't be decoded or applied, depends on another history, or is
+/// administration from an edge.
 ///
 /// Such an update is never skipped: replicas would differ. It stays undelivered, so causal delivery
 /// holds back all that depends on it. The hold ends when the update has arrived in another way, or
@@ -48,7 +49,21 @@ public final class HeldOrigins {
 
     /// The broadcast has just refused an update that depends on another history.
     public void otherPast(Dot update) {
-        refuse(new Faults.Held(update, "builds on other updates than this node has", true));
+        refuse(
+                new Faults.Held(
+                        update,
+                        "builds on other updates than this node has",
+                        Faults.Held.Cause.COPY));
+    }
+
+    /// An update of an edge was just refused as administration.
+    ///
+    /// @param what its deed, such as "forgets b#1"
+    /// @return whether this is news
+    public boolean administration(Dot update, String what) {
+        var held = new Faults.Held(update, what, Faults.Held.Cause.ADMINISTRATION);
+        var before = refused.put(update.replica(), held); // the origin is a member
+        return before == null || !before.update().equals(update);
     }
 
     private void refuse(Faults.Held held) {

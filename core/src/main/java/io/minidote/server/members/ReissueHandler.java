@@ -16,6 +16,7 @@ import io.minidote.replica.ReissueResult;
 import io.minidote.replica.ReissueResult.Remark;
 import io.minidote.replica.Response;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.Evictor;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Writer;
@@ -236,7 +237,8 @@ final class ReissueHandler {
                 dots,
                 keys,
                 new Stamp(first, first, before(first), time(update)),
-                time.expiry());
+                time.expiry(),
+                effect -> data.membership().isEdge(self) && !EdgeRights.allows(self, effect));
     }
 
     private VectorClock before(Dot first) {

@@ -18,7 +18,7 @@ public final class StoredCorrection {
 
     private StoredCorrection() {}
 
-    private static Key<
+    public static Key<
                     LastWriterWinsRegister,
                     LastWriterWinsRegister.Operation,
                     LastWriterWinsRegister.Operation>

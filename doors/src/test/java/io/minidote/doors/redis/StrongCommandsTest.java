@@ -8,8 +8,8 @@ import static io.minidote.doors.redis.StrongDoors.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.ScriptHash;
 import io.minidote.codec.ClockText;
-import io.minidote.doors.redis.command.ScriptHash;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -59,15 +59,21 @@ public record FaultsReport(Status replica, List<String> unnamed) {
                         .anyMatch(peer ->
                                 !peer.replica().equals(origin)
                                         && peer.clock().contains(held.update()));
+        var expel = "run minidote expel " + origin.name();
         var wayOut =
-                held.isOfCopy()
-                        ? "It comes from a restored or copied disk. " + CHOOSE_A_SIDE
-                        : isElsewhere
-                                ? "Other members have applied it: restart this node, or run minidote rebuild here"
-                                : "Restart with a release that can apply it"
-                                        + (replica.membership().contains(origin)
-                                                ? ", or run minidote expel " + origin.name()
-                                                : "");
+                switch (held.cause()) {
+                    case COPY -> "It comes from a restored or copied disk. " + CHOOSE_A_SIDE;
+                    case ADMINISTRATION ->
+                            "Only hubs administer the cluster, so this edge runs altered or faulty software: %s at a hub"
+                                    .formatted(expel);
+                    case FAILURE ->
+                            isElsewhere
+                                    ? "Other members have applied it: restart this node, or run minidote rebuild here"
+                                    : "Restart with a release that can apply it"
+                                            + (replica.membership().contains(origin)
+                                                    ? ", or " + expel
+                                                    : "");
+                };
         return "the updates of %s wait, and all that depend on them, because %s %s. %s"
                 .formatted(origin.name(), held.update(), held.why(), wayOut);
     }

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.ScriptHash;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -9,7 +10,6 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.data.ClusterScan;

@@ -1,11 +1,11 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.ScriptHash;
 import io.minidote.budget.Account;
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.Charges;
-import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaString;
 import java.util.HashMap;

@@ -177,7 +177,8 @@ final class ScriptRun {
     }
 
     private Optional<Answer> refusal(Command command, Request asked) {
-        if (command.has(Trait.ONLY_AT_HUBS) && request.door().isEdge()) {
+        if (command.has(Trait.ONLY_AT_HUBS)
+                && (request.door().isEdge() || attempt.conditions().isForEdge())) {
             return Optional.of(Errors.ONLY_AT_HUBS);
         }
         var shards = request.door().shards();

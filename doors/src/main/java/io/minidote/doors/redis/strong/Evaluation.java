@@ -10,6 +10,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.StoredReply;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.script.ScriptContext;
@@ -124,6 +125,9 @@ public final class Evaluation implements Function<Bytes, Intent> {
         var refused = request.login().orElseThrow().refuses(command, request, attempt, place);
         if (refused.isPresent()) {
             return refused.get();
+        }
+        if (command.has(Trait.ONLY_AT_HUBS) && attempt.conditions().isForEdge()) {
+            return Errors.ONLY_AT_HUBS;
         }
         return reading.isPresent()
                 ? reading.get().answer(attempt, request)

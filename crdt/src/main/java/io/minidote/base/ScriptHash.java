@@ -1,6 +1,5 @@
-package io.minidote.doors.redis.command;
+package io.minidote.base;
 
-import io.minidote.base.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
