@@ -97,15 +97,17 @@ class Locks {
         connections.afterPropertiesSet();
         connections.start();
         check(
-                "a lock of Spring Integration has one holder",
-                false,
+                "a lock of Spring Integration has one holder, is renewed and released",
+                "false true",
                 () -> {
-                    var one = new RedisLockRegistry(connections, "registry").obtain("door");
+                    var registry = new RedisLockRegistry(connections, "registry");
+                    var one = registry.obtain("door");
                     var other = new RedisLockRegistry(connections, "registry").obtain("door");
                     one.lock();
                     var second = other.tryLock(100, TimeUnit.MILLISECONDS);
+                    registry.renewLock("door");
                     one.unlock();
-                    return second;
+                    return second + " " + other.tryLock();
                 });
         connections.destroy();
     }

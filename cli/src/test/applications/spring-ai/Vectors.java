@@ -6,8 +6,9 @@ import org.springframework.ai.embedding.EmbeddingResponse;
 import org.springframework.ai.vectorstore.SearchRequest;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore.MetadataField;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /// The vector store of Spring AI writes at one replica, and searches at the other.
 void main(String[] ports) {
@@ -24,6 +25,9 @@ void main(String[] ports) {
     expect(List.of("c"), ids(other, SearchRequest.builder().filterExpression("shelf in ['fruit', 'drinks'] && year != 2020")));
     var best = other.similaritySearch("rum").getFirst();
     expect(List.of("rum", "drinks"), List.of(best.getText(), best.getMetadata().get("shelf")));
+    expect(List.of("b"), ids(other.searchByText("pie", "content")));
+    expect(List.of("c"), ids(other.searchByRange("rum", 0.9)));
+    expect(List.of(3L, 1L), List.of(other.count(), other.count("@shelf:{cake}")));
 
     other.delete("shelf == 'fruit'");
     awaitReplication(ports[1]);
@@ -31,7 +35,11 @@ void main(String[] ports) {
 }
 
 RedisVectorStore store(String port) {
-    var store = RedisVectorStore.builder(new JedisPooled(address(port), 60_000), new Letters())
+    var client = RedisClient.builder()
+            .hostAndPort("127.0.0.1", Integer.parseInt(port))
+            .clientConfig(DefaultJedisClientConfig.builder().timeoutMillis(60_000).build())
+            .build();
+    var store = RedisVectorStore.builder(client, new Letters())
             .metadataFields(MetadataField.tag("shelf"), MetadataField.numeric("year"))
             .initializeSchema(true)
             .build();
@@ -40,18 +48,18 @@ RedisVectorStore store(String port) {
 }
 
 List<String> ids(RedisVectorStore store, SearchRequest.Builder request) {
-    return store.similaritySearch(request.query("apple").build()).stream().map(Document::getId).toList();
+    return ids(store.similaritySearch(request.query("apple").build()));
+}
+
+List<String> ids(List<Document> documents) {
+    return documents.stream().map(Document::getId).toList();
 }
 
 void awaitReplication(String port) {
-    try (var client = new Jedis(address(port), 60_000)) {
+    try (var client = new Jedis("127.0.0.1", Integer.parseInt(port), 60_000)) {
         client.incr("mark");
         expect(1L, client.waitReplicas(1, 50_000));
     }
-}
-
-URI address(String port) {
-    return URI.create("redis://127.0.0.1:" + port);
 }
 
 void expect(Object expected, Object found) {
