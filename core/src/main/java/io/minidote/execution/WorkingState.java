@@ -486,7 +486,7 @@ public final class WorkingState implements BaseState {
             put(location, before, after);
         }
         for (var i = 0; i < waiting.size(); i++) {
-judge(waiting.get(i).getKey(), waiting.get(i).getValue(), changed);
+            judge(waiting.get(i).getKey(), waiting.get(i).getValue(), changed);
         }
     }
 
