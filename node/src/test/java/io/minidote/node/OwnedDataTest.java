@@ -7,7 +7,11 @@ import io.minidote.broadcast.Frame;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.eviction.Eviction;
+import io.minidote.server.Replica;
+import io.minidote.state.SavedState;
 import io.minidote.storage.LogOptions;
+import io.minidote.storage.NodeStorage;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
 import io.minidote.storage.SyncMode;
@@ -38,9 +42,19 @@ class OwnedDataTest {
                 .with(Setting.LOG_SYNC, sync);
     }
 
+    /// The steps of a node's start that decide on its replica. They leave the log unread.
+    private static NodeStorage start(Configuration configuration) throws IOException {
+        var storage = OwnedData.open(configuration);
+        var claim = OwnedData.claim(storage, configuration);
+        var settings = configuration.runtime(new Eviction()).replica().apply(1L);
+        claim.confirm(new Replica(claim.replica(), settings, SavedState.NOTHING));
+        assertThat(storage.replica()).isEqualTo(claim.replica());
+        return storage;
+    }
+
     /// A killed process releases the lock, and does nothing else.
     private ReplicaId startAndKill(SyncMode sync) throws IOException {
-        try (var storage = OwnedData.open(configuration(sync))) {
+        try (var storage = start(configuration(sync))) {
             return storage.replica();
         }
     }
@@ -77,7 +91,7 @@ class OwnedDataTest {
         ReplicaId first;
         Path segment;
         byte[] afterKill;
-        try (var storage = OwnedData.open(configuration(sync))) {
+        try (var storage = start(configuration(sync))) {
             first = storage.replica();
             var log =
                     OperationLog.open(
@@ -125,7 +139,7 @@ class OwnedDataTest {
         var edge = configuration(SyncMode.EVERYSEC).with(Setting.NODE_ROLE, "edge");
         var first = startAndKill(SyncMode.EVERYSEC);
         Files.writeString(mark(), "");
-        try (var storage = OwnedData.open(edge)) {
+        try (var storage = start(edge)) {
             assertThat(storage.replica()).isNotEqualTo(first);
             assertThat(mark()).doesNotExist();
         }
@@ -133,11 +147,11 @@ class OwnedDataTest {
 
     @Test
     void aSuccessorSurvivesAKillToo() throws IOException {
-        try (var storage = OwnedData.open(configuration(SyncMode.EVERYSEC))) {
+        try (var storage = start(configuration(SyncMode.EVERYSEC))) {
             storage.setAside(7);
         }
         assertThat(startAndKill(SyncMode.EVERYSEC).incarnation()).isEqualTo(7);
-        try (var storage = OwnedData.open(configuration(SyncMode.EVERYSEC))) {
+        try (var storage = start(configuration(SyncMode.EVERYSEC))) {
             storage.renew(8);
         }
         assertThat(startAndKill(SyncMode.EVERYSEC).incarnation()).isEqualTo(8);
