@@ -213,6 +213,9 @@ class ClusterStatusTest extends ClusterScenario {
     @Test
     void theStatusShowsTheLagOfEachMember() throws IOException {
         try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            // While a member is silent, a new set would get a mark, which counts as an update.
+            added(nodes.get("a"), "first");
+            awaitSame(nodes, "first");
             awaitNoLag(nodes.get("a"), "c");
             awaitNoLag(nodes.get("c"), "a");
             told(nodes.get("c"), "cut", "a");
@@ -228,7 +231,7 @@ class ClusterStatusTest extends ClusterScenario {
             assertThat(member(nodes.get("c"), "a").get("lacks_updates").longValue()).isEqualTo(1);
             assertThat(member(nodes.get("c"), "a").get("cut_off").booleanValue()).isTrue();
             told(nodes.get("c"), "heal", "all");
-            awaitSame(nodes, "one", "three", "two");
+            awaitSame(nodes, "first", "one", "three", "two");
         }
     }
 
