@@ -13,16 +13,14 @@ import java.util.TreeMap;
 ///
 /// @param uplink at an edge: the hub that it reaches now
 /// @param contactAgo at an edge: the time since the latest message of any hub; empty if unknown
-/// @param unsent at an edge: the number of its own updates that no hub has reported
 /// @param edges at a hub: all members that are edges
 public record EdgeStatus(
         Optional<ReplicaId> uplink,
         Optional<Duration> contactAgo,
-        long unsent,
         SortedMap<ReplicaId, Visit> edges) {
 
     public static final EdgeStatus NONE =
-            new EdgeStatus(Optional.empty(), Optional.empty(), 0, new TreeMap<>());
+            new EdgeStatus(Optional.empty(), Optional.empty(), new TreeMap<>());
 
     /// The latest contact of an edge with any hub.
     ///

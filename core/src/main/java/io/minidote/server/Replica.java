@@ -743,6 +743,11 @@ public final class Replica {
         return peers.uplink();
     }
 
+    /// The number of this edge's own updates that no hub has reported. It is 0 at a hub.
+    public long unsentUpdates() {
+        return steps.unsentUpdates();
+    }
+
     /// Whether any step may run a waiting request on strong keys, which may be a long script.
     public boolean hasStrongCalls() {
         return strongHandler.hasCalls();

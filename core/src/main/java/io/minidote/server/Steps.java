@@ -334,6 +334,10 @@ final class Steps {
                 && !peerReports.hasNews();
     }
 
+    long unsentUpdates() {
+        return peerReports.unsentUpdates();
+    }
+
     /// Whether a client waits for reports of peers.
     boolean awaitsReports() {
         return acknowledgements.waiting() > 0 || !copies.awaited().isEmpty();

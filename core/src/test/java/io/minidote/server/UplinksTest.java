@@ -343,7 +343,7 @@ class UplinksTest {
 
         var atEdge = status("x").edges();
         assertThat(atEdge.uplink()).isEmpty();
-        assertThat(atEdge.unsent()).isEqualTo(2);
+        assertThat(node("x").replica.unsentUpdates()).isEqualTo(2);
         assertThat(atEdge.contactAgo().orElseThrow().toSeconds()).isBetween(100L, 130L);
         for (var hub : HUBS) {
             var visit = status(hub).edges().edges().get(node("x").id);
@@ -354,7 +354,7 @@ class UplinksTest {
         connect("x", "c");
         pass(200);
         assertThat(status("x").edges().uplink()).isEqualTo(Optional.of(node("c").id));
-        assertThat(status("x").edges().unsent()).isZero();
+        assertThat(node("x").replica.unsentUpdates()).isZero();
     }
 
     @Test
@@ -367,10 +367,10 @@ class UplinksTest {
         hit("z");
 
         assertThat(node("z").view.clock().get(node("z").id)).isEqualTo(before + 2);
-        assertThat(status("z").edges().unsent()).isOne();
+        assertThat(node("z").replica.unsentUpdates()).isOne();
         connect("z", "a");
         pass(200);
-        assertThat(status("z").edges().unsent()).isZero();
+        assertThat(node("z").replica.unsentUpdates()).isZero();
     }
 
     @Test

@@ -14,7 +14,6 @@ import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
-import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
@@ -187,8 +186,7 @@ public final class Minidote extends Database implements AutoCloseable {
         if (!node.configuration().isEdge()) {
             throw new NotDone.Refused("this node is a hub; an edge has node.role = edge");
         }
-        var status = node.status().orElseThrow(() -> NotDone.because(notServing()));
-        var uplink = UplinkReport.of(status, node.view().clock());
+        var uplink = node.uplink().orElseThrow(() -> NotDone.because(notServing()));
         return new EdgeState(
                 uplink.hub().map(ReplicaId::name), uplink.sinceContact(), uplink.unsent());
     }

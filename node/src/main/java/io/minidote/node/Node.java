@@ -17,6 +17,7 @@ import io.minidote.link.LinkOptions;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.tcp.JGroupsLink;
 import io.minidote.memory.MemoryGuard;
+import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
 import io.minidote.replica.ClientCallback;
@@ -599,6 +600,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public Optional<Status> status() {
         var here = runtime;
         return here == null ? Optional.empty() : here.loop.status();
+    }
+
+    /// The link of this edge to the hubs; empty at a hub, and right after the start.
+    public Optional<UplinkReport> uplink() {
+        return status().flatMap(status -> Reports.uplink(this, status));
     }
 
     /// Declares that no other node has data: the replica founds the cluster, or continues alone

@@ -68,9 +68,11 @@ final class Reports {
                         : List.of()); // in memory there are no ports
     }
 
-    private static Optional<UplinkReport> uplink(Node node, Status replica) {
+    static Optional<UplinkReport> uplink(Node node, Status replica) {
+        var edge = replica.edges();
+        var unsent = node.loop().statusReader().unsentUpdates();
         return node.configuration().isEdge()
-                ? Optional.of(UplinkReport.of(replica, node.view().clock()))
+                ? Optional.of(new UplinkReport(edge.uplink(), edge.contactAgo(), unsent))
                 : Optional.empty();
     }
 

@@ -27,6 +27,7 @@ public final class StatusReader {
 
     private volatile Optional<Status> status = Optional.empty();
     private volatile long peakMemory;
+    private volatile long unsentUpdates;
     private final LagTracker timeline = new LagTracker();
     private final SiteTraffic traffic = new SiteTraffic();
     private final ClockAlarm clockAlarm = new ClockAlarm();
@@ -51,6 +52,18 @@ public final class StatusReader {
     /// The most that the data has taken, in bytes.
     public long peakMemory() {
         return peakMemory;
+    }
+
+    /// The updates of this edge that no hub has confirmed. Unlike the status, this number includes
+    /// each update before its reply.
+    public long unsentUpdates() {
+        return unsentUpdates;
+    }
+
+    void noteUnsent(long updates) {
+        if (updates != unsentUpdates) {
+            unsentUpdates = updates;
+        }
     }
 
     public SiteTraffic traffic() {

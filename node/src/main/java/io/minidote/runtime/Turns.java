@@ -355,6 +355,7 @@ final class Turns {
             var actions = replica.step(inputs, limit);
             clock.follow(replica.dayAheadOfTimer());
             node.archive.noteTime(replica.timeOfDay());
+            statusReader.noteUnsent(replica.unsentUpdates());
             return actions;
         } finally {
             ProcessMemory.WRITER.set(null);

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.eviction.EvictionPolicy;
@@ -30,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,31 @@ class EdgeNodeTest {
                 Files.copy(path, to.resolve(from.relativize(path)));
             }
         }
+    }
+
+    /// Without a hub, each new key gets a mark, which has a dot of its own.
+    @Test
+    void eachAnsweredUpdateCountsAsOneUnsentUpdate() throws IOException {
+        var a = open(hub());
+        var x = open(edge());
+        added(x, "first");
+        await().atMost(LONG).until(() -> x.uplink().orElseThrow().unsent() == 0);
+        a.close();
+
+        var self = x.storage().replica();
+        var before = x.view().clock().get(self);
+        var updates = new AtomicLong();
+        await().atMost(LONG)
+                .until(() -> {
+                    var key = new Key<>(Bytes.of("0"), Bytes.of("key " + updates), AddWinsSet.TYPE);
+                    var add = new AddWinsSet.Operation.Add(List.of(Bytes.of("element")));
+                    assertThat(Nodes.update(x, VectorClock.EMPTY, new Change<>(key, add)))
+                            .isInstanceOf(Response.Updated.class);
+                    assertThat(x.uplink().orElseThrow().unsent())
+                            .isEqualTo(updates.incrementAndGet());
+                    var marks = x.view().clock().get(self) - before - updates.get();
+                    return marks >= 3;
+                });
     }
 
     @Test

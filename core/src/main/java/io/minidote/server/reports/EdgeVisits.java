@@ -60,7 +60,7 @@ final class EdgeVisits {
             var uplink = peers.reaches(edge) ? self : exchange.routes().edges().carrier(edge);
             visits.put(edge, new EdgeStatus.Visit(Optional.ofNullable(uplink), contactAgo(edge)));
         }
-        return new EdgeStatus(Optional.empty(), Optional.empty(), 0, visits);
+        return new EdgeStatus(Optional.empty(), Optional.empty(), visits);
     }
 
     /// The number of own events that a hub has.
@@ -73,16 +73,21 @@ final class EdgeVisits {
         return shared;
     }
 
-    private EdgeStatus ofEdge() {
+    long unsentUpdates() {
+        if (!peers.isEdge()) {
+            return 0;
+        }
         var confirmed = confirmed();
         ownWrites.confirmed(confirmed);
-        var unsent = data.delivered().get(self) - confirmed - ownWrites.unconfirmedRemarks();
+        return Math.max(0, data.delivered().get(self) - confirmed - ownWrites.unconfirmedRemarks());
+    }
+
+    private EdgeStatus ofEdge() {
         return new EdgeStatus(
                 peers.uplink(),
                 data.membership().hubs().stream()
                         .flatMap(hub -> contactAgo(hub).stream())
                         .min(Comparator.naturalOrder()),
-                Math.max(0, unsent),
                 new TreeMap<>());
     }
 

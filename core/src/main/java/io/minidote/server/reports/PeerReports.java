@@ -571,4 +571,8 @@ public final class PeerReports {
     public EdgeStatus edgeStatus() {
         return visits.status();
     }
+
+    public long unsentUpdates() {
+        return visits.unsentUpdates();
+    }
 }

@@ -1,8 +1,6 @@
 package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
-import io.minidote.replica.Status;
 import io.minidote.runtime.Readable;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,16 +13,6 @@ import java.util.SequencedMap;
 /// @param sinceContact the time since the last message of a hub; empty if none is known
 /// @param unsent the number of the edge's own updates that no hub has confirmed
 public record UplinkReport(Optional<ReplicaId> hub, Optional<Duration> sinceContact, long unsent) {
-
-    /// @param shown the clock that clients see now. The status may be older than their last write
-    public static UplinkReport of(Status replica, VectorClock shown) {
-        var edge = replica.edges();
-        var confirmed = replica.delivered().get(replica.self()) - edge.unsent();
-        return new UplinkReport(
-                edge.uplink(),
-                edge.contactAgo(),
-                Math.max(0, shown.get(replica.self()) - confirmed));
-    }
 
     SequencedMap<String, Object> values() {
         var values = new LinkedHashMap<String, Object>();
