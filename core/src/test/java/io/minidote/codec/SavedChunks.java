@@ -44,7 +44,7 @@ public final class SavedChunks {
 
     /// The chunks of version 4, which stored snapshots may have: each object is a state of its
     /// type.
-    static List<Bytes> ofVersionFour(SavedState saved, int chunkBytes) {
+    public static List<Bytes> ofVersionFour(SavedState saved, int chunkBytes) {
         var chunks = new ArrayList<>(List.of(SavedCodec.writeHeader(saved, 4)));
         var out = new CausalWriter();
         var answers = saved.view().answers();

@@ -78,9 +78,17 @@ class KeptObjectsTest {
         return content;
     }
 
+    private static SavedState saved(WorkingState state) {
+        return new SavedState(0, view(state.objects()), new TreeMap<>(), HybridTime.ZERO);
+    }
+
     private static List<Bytes> chunks(WorkingState state) {
-        return SavedCodec.chunks(
-                new SavedState(0, view(state.objects()), new TreeMap<>(), HybridTime.ZERO));
+        return SavedCodec.chunks(saved(state));
+    }
+
+    /// The objects as their types write them. Unlike a snapshot, that is equal for all layouts.
+    private static List<Bytes> states(WorkingState state) {
+        return SavedChunks.ofVersionFour(saved(state), 10_000);
     }
 
     /// Updates keys, nearly always each with its own type. Some updates are concurrent with all
@@ -166,7 +174,9 @@ class KeptObjectsTest {
         run(replicas, 120, 3_000);
 
         assertThat(content(own.objects())).isEqualTo(content(model.objects()));
-        assertThat(chunks(own)).isEqualTo(chunks(model));
+        assertThat(states(own)).isEqualTo(states(model));
+        var read = SavedChunks.read(chunks(own), new SavedCodec.Reader());
+        assertThat(content(read)).isEqualTo(content(model.objects()));
     }
 
     @ParameterizedTest
