@@ -54,7 +54,8 @@ abstract class Departures extends NodeCommand {
                         + " stays, and its command exits with 1.",
                 "",
                 "If the time passes first, the node stays a member and accepts updates again, and the command"
-                        + " exits with 1. A node that has left and is started again joins as a new replica.",
+                        + " exits with 1. A hub that has left and is started again joins as a new replica. An"
+ + " edge does so only with --new-replica.",
                 "",
                 "Examples:",
                 "  minidote leave",

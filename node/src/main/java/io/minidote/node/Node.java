@@ -634,8 +634,13 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         NullCheck.of(answer, "answer");
         failover.holdWhile(hasLeft ->
                 ask(
-                        answer.andThen(
-                                response -> hasLeft.accept(response instanceof Response.Left)),
+                        response -> {
+                            if (response instanceof Response.Left) {
+                                OwnedData.noteLeave(storage(), configuration());
+                            }
+                            answer.accept(response);
+                            hasLeft.accept(response instanceof Response.Left);
+                        },
                         id -> new Input.Leave(id, clock.deadline(deadline))));
     }
 

@@ -50,11 +50,30 @@ final class OwnedData implements Incarnation.Claim {
         if (!(storage instanceof DataDirectory directory)) {
             return storage::replica;
         }
+        var left = configuration.get(Setting.DATA_DIR).resolve(DataDirectory.LEFT_FILE);
+        if (Files.exists(left) && !configuration.get(Setting.NEW_REPLICA)) {
+            throw new UnusableDirectory(
+                    configuration.get(Setting.DATA_DIR),
+                    "belongs to an edge that has left its cluster: delete it, or start once with --new-replica to join again");
+        }
         // The flag has to count even if this start fails: the next one may lack it.
         if (configuration.get(Setting.NEW_REPLICA)) {
             renew(directory, Incarnation.nonZero(), "--new-replica says so");
+            directory.markLeft(false);
         }
         return new OwnedData(directory, configuration);
+    }
+
+    /// Keeps an edge that has left from joining at its next start. Its device may start the node
+    /// at each boot, far from any operator.
+    static void noteLeave(NodeStorage storage, Configuration configuration) {
+        if (configuration.isEdge() && storage instanceof DataDirectory directory) {
+            try {
+                directory.markLeft(true);
+            } catch (IOException failed) {
+                LOG.warn("the next start of this edge will join again: {}", failed.toString());
+            }
+        }
     }
 
     /// If the log may lack some events of the last replica, that must not continue: it would use

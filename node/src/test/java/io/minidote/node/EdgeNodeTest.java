@@ -291,6 +291,22 @@ class EdgeNodeTest {
     }
 
     @Test
+    void edgeThatHasLeftJoinsAgainOnlyOnRequest() throws IOException {
+        var a = open(hub());
+        var x = open(edge());
+        added(x, "sale");
+        assertThat(told(x, "leave")).contains("has left");
+        x.ended().join();
+
+        assertThatThrownBy(() -> Node.open(edge(), network))
+                .hasMessageContaining("an edge that has left its cluster");
+
+        open(edge().with(Setting.NEW_REPLICA, true)).close();
+        added(open(edge()), "again");
+        awaitElements(a, "again", "sale");
+    }
+
+    @Test
     void dataOfAnotherRoleNeedsANewReplica() throws IOException {
         var a = open(hub());
         var x = open(edge());

@@ -1,4 +1,5 @@
 package io.minidote.storage;
+import java.nio.ByteBuffer;
 
 import io.minidote.clock.ReplicaId;
 import java.io.IOException;
@@ -32,6 +33,9 @@ public final class DataDirectory implements NodeStorage {
 
     /// The file by which an operator holds the format level.
     public static final String HOLD_FILE = "hold-level";
+
+    /// The file that marks the data of an edge that has left its cluster.
+    public static final String LEFT_FILE = "left";
 
     private final Path folder;
     private final UnsyncedMark unsynced;
@@ -194,6 +198,17 @@ public final class DataDirectory implements NodeStorage {
     @Override
     public Disk prepareNotes() throws IOException {
         return succession.makePlace();
+    }
+
+    /// Creates or deletes the [#LEFT_FILE]. The change survives a power loss.
+    public void markLeft(boolean hasLeft) throws IOException {
+        var disk = FileDisk.in(folder);
+        if (hasLeft) {
+            disk.replace(LEFT_FILE, ByteBuffer.allocate(0));
+        } else {
+            disk.deleteIfPresent(LEFT_FILE);
+            disk.sync();
+        }
     }
 
     public State state() {
