@@ -403,6 +403,30 @@ class RestoreTest {
     }
 
     @Test
+    void matchRestoresOnlyTheMatchingKeys() throws IOException {
+        ask(atA, "MSET product:tea 3 price:tea 4 sales 10 Product:other 1");
+        for (var i = 0; i < 30; i++) {
+            ask(atA, "RPUSH product:all " + "x".repeat(2_000));
+        }
+        var script = atA.call("SCRIPT", "LOAD", "return 1").text();
+        succeeds("backup");
+        ask(atA, "MSET product:tea 0 price:tea 0 sales 12 Product:other 2 product:new 1");
+        ask(atA, "DEL product:all");
+        ask(atA, "SCRIPT FLUSH");
+
+        assertThat(run("restore --match product:* --flush").err()).contains("can't have --flush");
+        assertThat(run("restore --match " + script).err()).contains("no key of the backup matches");
+        assertThat(succeeds("restore --match product:* --match price:???").out())
+                .contains("restored 3 keys")
+                .doesNotContain("users");
+
+        catchUp(atB, atA);
+        assertThat(ask(atB, "MGET product:tea price:tea sales Product:other product:new").texts())
+                .containsExactly("3", "4", "12", "2", "1");
+        assertThat(ask(atB, "LLEN product:all")).isEqualTo(new Reply.Number(30));
+    }
+
+    @Test
     void savedUsersReplaceOthersOnlyOnRequest() throws IOException {
         ask(atA, "ACL SETUSER ann on >secret ~shop:* &news +@read (~log:* +xadd)");
         var saved = ask(atA, "ACL LIST");

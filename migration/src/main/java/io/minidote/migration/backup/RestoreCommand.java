@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote restore monday.backup",
             "  minidote restore --flush --at 6382 monday.backup",
+            "  minidote restore --match 'product:*' monday.backup",
             "  minidote restore --check monday.backup             needs no node",
             "  minidote restore --moment 2026-01-31T08:30:00Z     from the node's own history"
         })
@@ -58,6 +59,13 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--flush",
             description = "Delete all keys of all buckets first, scripts and functions included.")
     private boolean flush;
+
+    @Option(
+            names = "--match",
+            paramLabel = "PATTERN",
+            description =
+                    "Restore only the keys that match a pattern as in KEYS, and no scripts, functions, indexes or users. May be repeated.")
+    private List<String> patterns = new ArrayList<>();
 
     @Option(
             names = "--check",
@@ -115,8 +123,13 @@ public final class RestoreCommand implements Callable<Integer> {
         if ((file == null) == (moment == null)) {
             throw new ParameterException(line, "Missing argument: either FILE or --moment");
         }
+        if (!patterns.isEmpty() && (flush || Boolean.TRUE.equals(users))) {
+            throw new ParameterException(
+                    line,
+                    "--match changes only the matching keys, so it can't have --flush or --users");
+        }
         if (file != null && !InputFile.isStream(file)) {
-            return run(file).number();
+            return runOnMatches(file).number();
         }
         var saved = Files.createTempFile("minidote-", ".backup");
         try {
@@ -134,9 +147,28 @@ public final class RestoreCommand implements Callable<Integer> {
                     in.transferTo(out); // the backup is read several times
                 }
             }
-            return run(saved).number();
+            return runOnMatches(saved).number();
         } finally {
             Files.deleteIfExists(saved);
+        }
+    }
+
+    private ExitCode runOnMatches(Path whole) throws IOException, InterruptedException {
+        if (patterns.isEmpty()) {
+            return run(whole);
+        }
+        users = false;
+        var part = Files.createTempFile("minidote-", ".backup");
+        try {
+            if (!new MatchingKeys(patterns).copy(whole, part)) {
+                throw new CommandFailed(
+                        ExitCode.FAILED,
+                        "nothing was changed: no key of the backup matches "
+                                + String.join(" or ", patterns));
+            }
+            return run(part);
+        } finally {
+            Files.deleteIfExists(part);
         }
     }
 
@@ -257,7 +289,7 @@ public final class RestoreCommand implements Callable<Integer> {
         var count = backup.users.rules().size();
         if (restoresUsers) {
             say("restored %,d users", count);
-        } else if (count > 0) {
+        } else if (count > 0 && patterns.isEmpty()) {
             say("the backup also has %,d users, which --users restores", count);
         }
         return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
@@ -269,20 +301,19 @@ public final class RestoreCommand implements Callable<Integer> {
     /// precede the users, which may take away the right to add them.
     ///
     /// @return whether there was no problem
-    private boolean restorePatterns(BackupPatterns patterns, List<Share> shares)
-            throws IOException {
+    private boolean restorePatterns(BackupPatterns strong, List<Share> shares) throws IOException {
         var problems = new ArrayList<String>();
         for (var share : shares) {
-            problems.addAll(patterns.restore(share.shard()));
+            problems.addAll(strong.restore(share.shard()));
         }
         if (!problems.isEmpty()) {
             var err = spec.commandLine().getErr();
             err.println("not in force: " + problems.size() + " patterns of strong keys");
             problems.stream().limit(KeyNotes.SHOWN).forEach(each -> err.println("  " + each));
-        } else if (patterns.count() > 0) {
+        } else if (strong.count() > 0) {
             say(
                     "restored %,d patterns of strong keys; fencing numbers since the backup will repeat",
-                    patterns.count());
+                    strong.count());
         }
         return problems.isEmpty();
     }
