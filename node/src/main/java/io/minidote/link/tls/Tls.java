@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
+import java.security.cert.PKIXReason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Tls {
 
     private static final String REDIS_CERTIFICATE = "redis.tls.certificate";
+
+    private static final String NOT_SIGNED = "its certificate was not signed by any of peer.tls.ca";
 
     private final String self;
     private final Role role;
@@ -178,8 +183,8 @@ public final class Tls {
     /// Why a certificate is refused, by this node or by the other one, in words for operators.
     static String why(Exception failed) {
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertPathBuilderException) {
-                return "its certificate was not signed by any of peer.tls.ca";
+            if (isOfOtherAuthority(cause)) {
+                return NOT_SIGNED;
             }
             if (cause instanceof CertificateException && cause.getCause() == null) {
                 return "its certificate is not accepted: " + said(cause);
@@ -194,6 +199,23 @@ public final class Tls {
         }
         return "it speaks no TLS as we do, though peer.tls.* must be set at all nodes or at none: "
                 + said;
+    }
+
+    /// A new authority with the name of the old one fails only at the check of a signature.
+    private static boolean isOfOtherAuthority(Throwable cause) {
+        return cause instanceof CertPathBuilderException
+                || cause instanceof CertPathValidatorException invalid
+                        && (invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                                || invalid.getReason() == BasicReason.INVALID_SIGNATURE);
+    }
+
+    /// Why a handshake has failed, with the remedy if one is known.
+    static String whyNoHandshake(Exception failed) {
+        var why = why(failed);
+        return why.equals(NOT_SIGNED)
+                ? why
+                        + ": if the authority is new, one of the two nodes lacks the new ca.pem and node.pem"
+                : why;
     }
 
     private static String said(Throwable failed) {

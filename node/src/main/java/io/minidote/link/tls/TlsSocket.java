@@ -77,7 +77,8 @@ final class TlsSocket extends Socket {
 
     private void tell(SSLException failed) {
         if (!(failed.getCause() instanceof EOFException)) {
-            listener.broken((InetSocketAddress) getRemoteSocketAddress(), Tls.why(failed));
+            listener.broken(
+                    (InetSocketAddress) getRemoteSocketAddress(), Tls.whyNoHandshake(failed));
         }
     }
 

@@ -80,6 +80,21 @@ class EdgeTlsTest {
         assertThat(a.unnamedCertificates()).isEmpty();
     }
 
+    /// Each authority of `minidote-certificates` has the same name.
+    @Test
+    void anEdgeThatHasMissedANewAuthorityNamesItsFile() throws Exception {
+        var renewed = Certificates.in(folder.resolve("new"), "cluster");
+        var ofNewHub = renewed.issue("hub", "EC", List.of("-ext", "san=uri:urn:minidote:node:a"));
+        start(LinkOptions.of(hub, List.of()).secured(ofNewHub), new Recorder());
+        var e = start(LinkOptions.of(edge, SHOP, List.of(hub)).secured(ofEdge), new Recorder());
+
+        within(() ->
+                assertThat(e.status().refusals().values())
+                        .singleElement()
+                        .asString()
+                        .contains("lacks the new ca.pem"));
+    }
+
     @Test
     void aHelloThatContradictsTheCertificateIsRefused() throws Exception {
         var a = start(LinkOptions.of(hub, List.of()).secured(ofHub), new Recorder());

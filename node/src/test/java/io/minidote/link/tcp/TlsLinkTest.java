@@ -85,7 +85,8 @@ public class TlsLinkTest extends JGroupsLinkTest {
 
         within(() ->
                 assertThat(b.status().refusals().values())
-                        .containsExactly("its certificate was not signed by any of peer.tls.ca"));
+                        .containsExactly(
+                                "its certificate was not signed by any of peer.tls.ca: if the authority is new, one of the two nodes lacks the new ca.pem and node.pem"));
         within(() -> assertThat(a.status().strangers()).isPositive());
         assertThat(atA.hints()).isEmpty();
         assertThat(atB.hints()).isEmpty();
