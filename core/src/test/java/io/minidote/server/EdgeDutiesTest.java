@@ -18,7 +18,11 @@ import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Machine;
 import io.minidote.state.Location;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// No wait at a hub depends on an edge, and an edge counts only its own site.
@@ -76,6 +80,28 @@ class EdgeDutiesTest extends EdgeScenario {
         hub.step(new Input.CheckIdentity(Duration.ofSeconds(3)));
 
         assertThat(hub.update(increment(1))).isInstanceOf(Response.Updated.class);
+    }
+
+    /// Balancers close a connection that is idle for 30 s, and each direction has its own.
+    @Test
+    void idleUplinkCarriesAMessageEachWayWithinTwentySevenSeconds() {
+        pass(30_000);
+        var latest = new TreeMap<>(Map.of("ax", cluster.now, "xa", cluster.now));
+        var pauses = new ArrayList<Duration>();
+        var fate = cluster.fate;
+        cluster.fate =
+                message -> {
+                    var before = latest.replace(message.from() + message.to(), cluster.now);
+                    if (before != null) {
+                        pauses.add(Duration.between(before, cluster.now));
+                    }
+                    return fate.apply(message);
+                };
+        pass(90_000);
+        latest.values().forEach(at -> pauses.add(Duration.between(at, cluster.now)));
+
+        assertThat(Collections.max(pauses))
+                .isBetween(Duration.ofSeconds(24), Duration.ofSeconds(27));
     }
 
     @Test

@@ -145,11 +145,11 @@ class UplinksTest {
     }
 
     @Test
-    void anIdleUplinkCarriesOneShortGreetingEachWayInHalfAMinute() {
+    void anIdleUplinkCarriesOneShortGreetingEachWayInTwentyFiveSeconds() {
         hit("x");
         pass(10_000);
         sent.clear();
-        pass(290_000);
+        pass(250_000);
 
         var ofEdge = sent.stream().filter(it -> it.from().equals("x") || it.to().equals("x"));
         assertThat(ofEdge)

@@ -17,11 +17,12 @@ public record EdgePace(
         Duration handshake,
         Duration longestPause) {
 
-    /// The replica greets every 30 s, so an idle link needs no beat. The longest pause leaves time
-    /// for a handshake within a minute.
+    /// The replica greets every 25 s, so an idle link needs no beat. If the replica is late, a beat
+    /// still precedes the 30 s after which balancers close idle connections. The longest pause
+    /// leaves time for a handshake within a minute.
     public static final EdgePace USUAL =
             new EdgePace(
-                    Duration.ofSeconds(35),
+                    Duration.ofSeconds(28),
                     Duration.ofSeconds(90),
                     Duration.ofSeconds(15),
                     Duration.ofSeconds(15),

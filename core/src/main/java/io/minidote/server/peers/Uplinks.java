@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,9 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// connection, and at most until the peer is [lost][Silence#LOST].
 public final class Uplinks {
 
-    /// An idle link carries one of this number of greetings. The next round may be late, and the
-    /// link sends a beat of its own soon after 30 s.
+    /// An idle link carries one of this number of greetings.
     private static final int ONE_OF = 29;
+
+    /// The longest pause between them. Balancers close connections that are idle for 30 s, and the
+    /// next round may be late.
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(25);
 
     /// A new link carries all greetings for this many rounds, so that the edge learns the time.
     private static final int FIRST_ROUNDS = 4;
@@ -126,7 +130,8 @@ public final class Uplinks {
     public void greeted(String name) {
         var link = link(name);
         if (link != null) {
-            link.nextGreeting = table.now().plus(Durations.times(greeting, ONE_OF));
+            var pause = Collections.min(List.of(Durations.times(greeting, ONE_OF), LONGEST_PAUSE));
+            link.nextGreeting = table.now().plus(pause);
         }
     }
 

@@ -96,7 +96,7 @@ class ManyEdgesTest {
     /// The hubs' own work is that of a cluster with one edge. Processor time is only printed.
     @Test
     void anIdleEdgeCostsTheSameAmongTenAndAmongNinety() {
-        var seconds = 29 * (IS_LONG ? 100 : 2);
+        var seconds = 25 * (IS_LONG ? 100 : 2);
         var fleet = new Fleet(SECOND, DAY);
         if (IS_LONG) {
             var _ = idleWork(new Fleet(SECOND, DAY), 30, seconds); // for the compiler
