@@ -306,6 +306,51 @@ tests:
               summary: 'Writes at c keep missing write.timeout'
               description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'
 
+  # shop1 is gone. shop2 is online at b, which a can't see. The certificate of shop1 ends in a day.
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_edge_contact_seconds{job="m", instance="a", edge="shop1"}', values: '691200x20'}
+      - {series: 'minidote_edge_contact_seconds{job="m", instance="b", edge="shop1"}', values: '691200x20'}
+      - {series: 'minidote_edge_held_back_updates{job="m", instance="a", edge="shop1"}', values: '2000000x20'}
+      - {series: 'minidote_edge_contact_seconds{job="m", instance="a", edge="shop2"}', values: '691200x20'}
+      - {series: 'minidote_edge_held_back_updates{job="m", instance="a", edge="shop2"}', values: '5x20'}
+      - {series: 'minidote_edge_contact_seconds{job="m", instance="b", edge="shop2"}', values: '1x20'}
+      - {series: 'minidote_edge_certificate_expiry_timestamp_seconds{job="m", instance="a", edge="shop1"}', values: '86400x20'}
+      - {series: 'minidote_edge_certificate_expiry_timestamp_seconds{job="m", instance="b", edge="shop2"}', values: '8640000x20'}
+      - {series: 'minidote_edge_disk_free_bytes{job="m", instance="a", edge="shop1"}', values: '50x20'}
+      - {series: 'minidote_edge_disk_size_bytes{job="m", instance="a", edge="shop1"}', values: '100x20'}
+      - {series: 'minidote_edge_disk_free_bytes{job="m", instance="b", edge="shop2"}', values: '10x20'}
+      - {series: 'minidote_edge_disk_size_bytes{job="m", instance="b", edge="shop2"}', values: '100x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MinidoteEdgeSilent
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m, edge: shop1}
+            exp_annotations:
+              summary: 'No hub has heard the edge shop1 for 8d 0h 0m 0s'
+              description: 'Its writes since then are only on its own disk. Check its power and its line. minidote status at the edge names the obstacle.'
+      - eval_time: 15m
+        alertname: MinidoteEdgeLongAbsent
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m, edge: shop1}
+            exp_annotations:
+              summary: 'The edge shop1 has been away for over a week, and each node keeps the metadata of 2M updates for it'
+              description: 'Upgrades and removals of hubs wait for it, too. If it will not return, run minidote forget shop1 at a hub.'
+      - eval_time: 15m
+        alertname: MinidoteEdgeCertificateEnds
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m, edge: shop1}
+            exp_annotations:
+              summary: 'A certificate of the edge shop1 ends at 1970-01-02 00:00:00 +0000 UTC'
+              description: 'It cannot connect after that. Run minidote-certificates --renew, and copy node.pem and ca.pem to the edge.'
+      - eval_time: 15m
+        alertname: MinidoteEdgeDiskNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m, edge: shop2}
+            exp_annotations:
+              summary: 'The disk of the edge shop2 has 10% free'
+              description: 'On a full disk it refuses writes. Give the disk more room.'
+
   # The hub a is filling up, b has room, shop2 has only just gone, and the edge shop3 is offline itself.
   - interval: 1m
     input_series:

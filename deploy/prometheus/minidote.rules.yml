@@ -159,6 +159,40 @@ groups:
           summary: '{{ $labels.instance }} is filling up, and keeps removed data for offline edges: {{ $value }}'
           description: 'Removed data that an edge knows stays in memory until it returns. minidote status names the edges. Bring them online, forget them, or add memory.'
 
+      - alert: MinidoteEdgeSilent
+        expr: min by (job, edge) (minidote_edge_contact_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'No hub has heard the edge {{ $labels.edge }} for {{ $value | humanizeDuration }}'
+          description: 'Its writes since then are only on its own disk. Check its power and its line. minidote status at the edge names the obstacle.'
+
+      - alert: MinidoteEdgeLongAbsent
+        expr: >
+          max by (job, edge) (minidote_edge_held_back_updates)
+          and min by (job, edge) (minidote_edge_contact_seconds) > 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The edge {{ $labels.edge }} has been away for over a week, and each node keeps the metadata of {{ $value | humanize }} updates for it'
+          description: 'Upgrades and removals of hubs wait for it, too. If it will not return, run minidote forget {{ $labels.edge }} at a hub.'
+
+      - alert: MinidoteEdgeCertificateEnds
+        expr: max by (job, edge) (minidote_edge_certificate_expiry_timestamp_seconds) < time() + 30 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A certificate of the edge {{ $labels.edge }} ends at {{ $value | humanizeTimestamp }}'
+          description: 'It cannot connect after that. Run minidote-certificates --renew, and copy node.pem and ca.pem to the edge.'
+
+      - alert: MinidoteEdgeDiskNearlyFull
+        expr: max by (job, edge) (minidote_edge_disk_free_bytes / minidote_edge_disk_size_bytes) < 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The disk of the edge {{ $labels.edge }} has {{ $value | humanizePercentage }} free'
+          description: 'On a full disk it refuses writes. Give the disk more room.'
+
       - alert: MinidoteEvictionPoliciesDiffer
         expr: minidote_differing_eviction_policies > 0
         for: 1m

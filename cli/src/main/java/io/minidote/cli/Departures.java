@@ -55,7 +55,7 @@ abstract class Departures extends NodeCommand {
                 "",
                 "If the time passes first, the node stays a member and accepts updates again, and the command"
                         + " exits with 1. A hub that has left and is started again joins as a new replica. An"
- + " edge does so only with --new-replica.",
+                        + " edge does so only with --new-replica.",
                 "",
                 "Examples:",
                 "  minidote leave",

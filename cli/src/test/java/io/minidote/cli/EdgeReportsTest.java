@@ -50,6 +50,9 @@ class EdgeReportsTest {
             }
             assertThat(edge.run("MINIDOTE.ADMIN verify").text()).startsWith("all members agree");
 
+            var disk = "\nminidote_edge_disk_free_bytes{edge=\"shop\"}";
+            Peer.until(() -> metrics(uplink).contains(disk));
+
             edge.run("MINIDOTE.ADMIN cut a;MINIDOTE.ADMIN cut b;INCR sales");
             assertThat(replication(info).text("unsent_updates")).isEqualTo("1");
             assertThat(edge.run("WAIT 1 100").number()).isZero();
@@ -72,6 +75,7 @@ class EdgeReportsTest {
             assertThat(metrics("a"))
                     .contains("_edge_contact_seconds{edge=\"shop\"}", "_link_up{member=\"b\"} 1")
                     .doesNotContain("_link_up{member=\"shop\"}", "_lag_seconds{member=\"shop\"}");
+            assertThat(metrics(uplink)).contains(disk);
             assertThat(succeed(nodeA, "status", "--json")).contains("\"role\":\"edge\"");
             assertThat(succeed(nodeA, "verify")).contains("without 1 edge");
             succeed(nodeA, "backup", folder.resolve("all.backup").toString());

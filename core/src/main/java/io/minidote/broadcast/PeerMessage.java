@@ -470,6 +470,14 @@ public sealed interface PeerMessage {
     ///   number if the disk has no known limit
     record Capacity(long memory, long snapshot) implements PeerMessage {}
 
+    /// What may run out at an edge, for the metrics of its uplink.
+    ///
+    /// @param certificateEnd the first of its certificates for peers, in seconds since 1970; 0
+    ///   without TLS
+    /// @param diskSize in bytes; 0 if it is unknown, and then `diskFree` has no meaning
+    record EdgeResources(long certificateEnd, long diskSize, long diskFree)
+            implements PeerMessage {}
+
     /// Whether the sender can serve clients well. A node in trouble sends it twice a second, and
     /// each healthy member answers.
     ///

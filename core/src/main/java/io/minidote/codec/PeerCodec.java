@@ -82,6 +82,7 @@ public final class PeerCodec {
     private static final int RUNS_AND_FLOOR = 100;
     private static final int HELLO_OF_EDGE = 120;
     private static final int ASK_TO_JOIN_AS_EDGE = 121;
+    private static final int EDGE_RESOURCES = 254;
 
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
@@ -333,6 +334,12 @@ public final class PeerCodec {
                 out.writeVarint(memory);
                 out.writeVarint(snapshot);
             }
+            case PeerMessage.EdgeResources(var certificateEnd, var diskSize, var diskFree) -> {
+                out.writeByte(EDGE_RESOURCES);
+                out.writeVarint(certificateEnd);
+                out.writeVarint(diskSize);
+                out.writeVarint(diskFree);
+            }
             case PeerMessage.Health(var isHealthy, var redisAddress) -> {
                 out.writeByte(HEALTH);
                 out.writeBoolean(isHealthy);
@@ -445,6 +452,11 @@ public final class PeerCodec {
                                     in.readVarint(Long.MAX_VALUE, "a number of events"));
                     case CAPACITY ->
                             new PeerMessage.Capacity(
+                                    in.readVarint(Long.MAX_VALUE, "a size"),
+                                    in.readVarint(Long.MAX_VALUE, "a size"));
+                    case EDGE_RESOURCES ->
+                            new PeerMessage.EdgeResources(
+                                    in.readVarint(Long.MAX_VALUE, "a time"),
                                     in.readVarint(Long.MAX_VALUE, "a size"),
                                     in.readVarint(Long.MAX_VALUE, "a size"));
                     case HEALTH -> new PeerMessage.Health(in.readBoolean(), in.readText());

@@ -10,5 +10,5 @@ import java.time.Duration;
 ///   edge; zero for never
 public record EdgeSettings(Role role, Duration forgetAfter) {
 
-    public static final EdgeSettings USUAL = new EdgeSettings(Role.HUB, Duration.ofDays(30));
+    public static final EdgeSettings USUAL = new EdgeSettings(Role.HUB, Duration.ZERO);
 }

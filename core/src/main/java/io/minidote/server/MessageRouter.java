@@ -216,6 +216,7 @@ final class MessageRouter {
                     PeerMessage.Consensus _,
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.Health _,
+                    PeerMessage.EdgeResources _,
                     PeerMessage.AskForCapacity _,
                     PeerMessage.Capacity _ -> {}
             case PeerMessage.Refused(var why) -> members.refused(why);

@@ -149,6 +149,15 @@ class RouteCodecTest {
                     new Sample("has-edge-reports", new PeerMessage.HasEdgeReports(6), "7e 06"));
 
     @Test
+    void goldenBytesOfTheResourcesOfAnEdge() {
+        var envelope = new Envelope(A, 0xC1, new PeerMessage.EdgeResources(300, 9, 2));
+        var bytes = PeerCodec.write(envelope);
+
+        assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1feac020902");
+        assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+    }
+
+    @Test
     void goldenBytes() {
         for (var sample : Stream.concat(GOLDEN.stream(), OF_EDGES.stream()).toList()) {
             var envelope = new Envelope(A, 0xC1, sample.message());

@@ -1,8 +1,6 @@
 package io.minidote.node;
 
 import io.minidote.storage.FileDisk;
-import io.minidote.storage.OperationLog;
-import java.io.IOException;
 import java.util.OptionalLong;
 
 /// The room on a node's disk, in bytes. Values that the file system does not report are empty.
@@ -21,17 +19,8 @@ public record DiskSpace(
         var archive = runtime.loop.archive();
         return new DiskSpace(
                 runtime.storage.folder().map(FileDisk::size).orElseGet(OptionalLong::empty),
-                free(log),
+                log.knownFree(),
                 archive.newestBytes(),
                 archive.largestSnapshot(log));
-    }
-
-    private static OptionalLong free(OperationLog log) {
-        try {
-            var free = log.free();
-            return free < OperationLog.UNLIMITED ? OptionalLong.of(free) : OptionalLong.empty();
-        } catch (IOException unknown) {
-            return OptionalLong.empty();
-        }
     }
 }

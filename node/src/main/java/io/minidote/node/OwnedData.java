@@ -64,8 +64,8 @@ final class OwnedData implements Incarnation.Claim {
         return new OwnedData(directory, configuration);
     }
 
-    /// Keeps an edge that has left from joining at its next start. Its device may start the node
-    /// at each boot, far from any operator.
+    /// Keeps an edge that has left from joining at its next start. Its device may start the node at
+    /// each boot, far from any operator.
     static void noteLeave(NodeStorage storage, Configuration configuration) {
         if (configuration.isEdge() && storage instanceof DataDirectory directory) {
             try {

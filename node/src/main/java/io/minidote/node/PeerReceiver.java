@@ -95,6 +95,7 @@ final class PeerReceiver implements Link.Receiver {
         node.loop.tell(new Input.Disconnected(peer));
         node.subscribers.disconnected(peer);
         node.loop.capacities().disconnected(peer);
+        node.loop.resources().disconnected(peer);
     }
 
     private boolean isEdgeOfHub(String peer) {
@@ -184,6 +185,8 @@ final class PeerReceiver implements Link.Receiver {
                     node.loop.capacities().told(peer, told);
             case PeerMessage.AskForCapacity() when isOfCluster(envelope) ->
                     node.loop.capacities().asked(peer);
+            case PeerMessage.EdgeResources told when isOfCluster(envelope) && isEdgeOfHub(peer) ->
+                    node.loop.resources().received(envelope.from(), told);
             case PeerMessage.Health told when isOfCluster(envelope) ->
                     node.readiness.told(peer, told);
             case PeerMessage.Updates _, PeerMessage.Brief _

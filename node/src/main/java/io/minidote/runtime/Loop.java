@@ -117,6 +117,10 @@ public final class Loop implements Runnable {
         return turns.capacities;
     }
 
+    public ResourceReports resources() {
+        return turns.resources;
+    }
+
     /// Empty without a link.
     public Optional<RepeatWriter> repeats() {
         return turns.sender.repeats;

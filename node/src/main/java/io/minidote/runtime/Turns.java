@@ -72,6 +72,7 @@ final class Turns {
 
     final StatusReader statusReader;
     final PeerCapacities capacities;
+    final ResourceReports resources;
     final PeerSender sender;
 
     /// Whether messages wait for the sync of the log, and whether any do now: see [PeerSender].
@@ -109,6 +110,7 @@ final class Turns {
         statusReader = new StatusReader(node.clock, node.gateway, this::inspected);
         memory = new MemoryReporter(node);
         capacities = new PeerCapacities(node.link);
+        resources = new ResourceReports(node.link, node.storage);
         sender = new PeerSender(node.link);
         holdsMessages = node.options.isEdge() && node.options.sync() != SyncMode.ALWAYS;
         node.writer.afterEachSync(() -> {
@@ -387,6 +389,7 @@ final class Turns {
                 node.storage.replica(),
                 node.gateway.view(),
                 () -> node.archive.capacity(node.incarnation().log(), seen.memory().max()));
+        resources.step(node.clock.now(), seen, node.incarnation().log()::knownFree);
         if (!isOpen() && !node.isClosing()) {
             node.gateway.shut(seen.progress());
         }

@@ -1,8 +1,8 @@
 package io.minidote.storage;
-import java.nio.ByteBuffer;
 
 import io.minidote.clock.ReplicaId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

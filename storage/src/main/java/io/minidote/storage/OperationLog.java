@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -391,6 +392,16 @@ public final class OperationLog implements Closeable {
     /// The free bytes of the disk, as far as it reports them; at most [#UNLIMITED].
     public long free() throws IOException {
         return Math.min(disk.free(), UNLIMITED);
+    }
+
+    /// The same; empty if the disk has no limit, or does not answer.
+    public OptionalLong knownFree() {
+        try {
+            var free = free();
+            return free < UNLIMITED ? OptionalLong.of(free) : OptionalLong.empty();
+        } catch (IOException unknown) {
+            return OptionalLong.empty();
+        }
     }
 
     /// Whether the disk has room for one more segment and `keep` bytes beside it.

@@ -1,6 +1,7 @@
 package io.minidote.node.metrics;
 
 import io.minidote.node.DiskSpace;
+import io.minidote.node.FleetResources;
 import io.minidote.node.Node;
 import java.time.Instant;
 import java.util.Map;
@@ -23,6 +24,25 @@ public final class ResourceMetrics {
     public void report(MetricSink metrics) {
         started.ifPresent(node -> disk(DiskSpace.of(node), metrics));
         certificates(metrics);
+        started.ifPresent(node -> edges(FleetResources.of(node), metrics));
+    }
+
+    private static void edges(FleetResources fleet, MetricSink metrics) {
+        metrics.gauge(
+                "minidote_edge_certificate_expiry_timestamp_seconds",
+                "At the last uplink of an edge: earliest expiry of its certificates for peers, since 1970.",
+                "edge",
+                fleet.certificateEnds());
+        metrics.gauge(
+                "minidote_edge_disk_size_bytes",
+                "At the last uplink of an edge: size of the file system of its data.dir.",
+                "edge",
+                fleet.diskSizes());
+        metrics.gauge(
+                "minidote_edge_disk_free_bytes",
+                "At the last uplink of an edge: free space of the file system of its data.dir.",
+                "edge",
+                fleet.diskFree());
     }
 
     private static void disk(DiskSpace disk, MetricSink metrics) {

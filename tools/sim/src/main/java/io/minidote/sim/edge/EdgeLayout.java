@@ -17,6 +17,9 @@ public final class EdgeLayout {
     /// `edge.forget-after` in runs in which an absence can last that long.
     static final Duration FORGET_SOON = Duration.ofMillis(1_500);
 
+    /// The same in the other runs. The hubs count absences there, too.
+    private static final Duration FORGET_LATE = Duration.ofDays(30);
+
     private final Map<String, Role> edges = new TreeMap<>();
     private final Chance chance;
     private final int mostHubs;
@@ -80,7 +83,6 @@ public final class EdgeLayout {
     }
 
     public EdgeSettings settings(String node) {
-        return new EdgeSettings(
-                role(node), forgetsSoon ? FORGET_SOON : EdgeSettings.USUAL.forgetAfter());
+        return new EdgeSettings(role(node), forgetsSoon ? FORGET_SOON : FORGET_LATE);
     }
 }
