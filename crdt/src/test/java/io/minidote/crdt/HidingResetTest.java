@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.LazyList;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -130,7 +131,8 @@ class HidingResetTest {
             var self = REPLICAS.get(at);
             var dot = new Dot(self, clocks.get(at).get(self) + 1);
             var stamp = new Stamp(dot, dot, clocks.get(at), new HybridTime(log.size() + 1L));
-            if (states.get(at).prepare(operation, self, 6) instanceof Prepared.Effect<E>(var effect)
+            if (states.get(at).prepare(operation, self, Capability.NEWEST_LEVEL)
+                            instanceof Prepared.Effect<E>(var effect)
                     && models.get(at).prepare(plain, self)
                             instanceof Prepared.Effect<E>(var same)) {
                 var out = new CausalWriter();

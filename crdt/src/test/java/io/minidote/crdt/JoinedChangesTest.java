@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -85,7 +86,7 @@ class JoinedChangesTest {
                             ? random.nextInt(moves ? 8 : 7)
                             : habits.get(random.nextInt(2));
             var operation = operation(kind, replica.state.size(), random);
-            if (replica.state.prepare(operation, replica.id, 3)
+            if (replica.state.prepare(operation, replica.id, Capability.NEWEST_LEVEL)
                     instanceof Prepared.Effect<Effect>(var effect)) {
                 var dot = new Dot(replica.id, replica.clock.get(replica.id) + 1);
                 var stamp =

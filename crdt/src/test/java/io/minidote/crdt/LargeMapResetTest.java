@@ -180,8 +180,8 @@ class LargeMapResetTest {
         var stamp = next(A);
         var named = encode(new Operation.Reset(), Capability.PLAIN_LEVEL);
         var unnamed = encode(new Operation.Reset(), Capability.NEWEST_LEVEL);
-        assertThat(saved().prepare(new Operation.Reset(), A, 2))
-                .isEqualTo(map.prepare(new Operation.Reset(), A, 2));
+        assertThat(saved().prepare(new Operation.Reset(), A, Capability.NEWEST_LEVEL))
+                .isEqualTo(map.prepare(new Operation.Reset(), A, Capability.NEWEST_LEVEL));
         disturb(random);
         for (var i = 0; i < concurrent; i++) {
             update(B, string(random.nextInt(2 * ResetIndex.FROM), assign));
@@ -219,8 +219,8 @@ class LargeMapResetTest {
             assertThat(saved()).isEqualTo(map);
             assertThat(saved().weight()).isEqualTo(map.weight());
             assertThat(saved().awaitsStability()).isEqualTo(map.awaitsStability());
-            assertThat(saved().prepare(new Operation.Reset(), A, 2))
-                    .isEqualTo(map.prepare(new Operation.Reset(), A, 2));
+            assertThat(saved().prepare(new Operation.Reset(), A, Capability.NEWEST_LEVEL))
+                    .isEqualTo(map.prepare(new Operation.Reset(), A, Capability.NEWEST_LEVEL));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -47,7 +48,8 @@ class SequenceGrowthTest {
 
         /// Up to 100 other keys are written before each operation.
         void does(Operation operation) {
-            if (list.prepare(operation, id, 2) instanceof Prepared.Effect<Effect>(var effect)) {
+            if (list.prepare(operation, id, Capability.NEWEST_LEVEL)
+                    instanceof Prepared.Effect<Effect>(var effect)) {
                 clock = clock.with(id, clock.get(id) + random.nextInt(100));
                 var dot = new Dot(id, clock.get(id) + 1);
                 sent.add(new Sent(effect, new Stamp(dot, dot, clock, HybridTime.ZERO)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -37,7 +38,7 @@ class TracesTest {
     /// The operation is prepared on `seen`.
     private static <S extends Crdt<S, O, E>, O, E> S updated(
             S state, S seen, O operation, Stamp stamp) {
-        return seen.prepare(operation, stamp.dot().replica(), 2)
+        return seen.prepare(operation, stamp.dot().replica(), Capability.NEWEST_LEVEL)
                         instanceof Prepared.Effect<E>(var effect)
                 ? state.apply(effect, stamp)
                 : state;
