@@ -55,6 +55,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -82,6 +84,7 @@ final class Samples {
     Samples(Minidote db, Path folder) {
         var self = db.awaitNewest().replicas().getFirst();
         add(long.class, 1L, 0L, -1L, Long.MIN_VALUE, Long.MAX_VALUE);
+        add(Long.class, 1L, 0L, -1L, Long.MIN_VALUE, Long.MAX_VALUE);
         add(int.class, 1, 0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE);
         add(double.class, 1.0, -0.0, Double.NaN, Double.MAX_VALUE, Double.NEGATIVE_INFINITY);
         add(float.class, 1f, Float.NaN);
@@ -244,7 +247,7 @@ final class Samples {
         if (!Map.class.isAssignableFrom(raw)) {
             return new ArrayList<>(elements);
         }
-        var map = new LinkedHashMap<Object, Object>();
+        Map<Object, Object> map = raw == SortedMap.class ? new TreeMap<>() : new LinkedHashMap<>();
         var key = ((ParameterizedType) type).getActualTypeArguments()[0];
         elements.forEach(value -> map.put(valid(key, ""), value));
         return map;
