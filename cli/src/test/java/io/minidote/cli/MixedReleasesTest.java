@@ -252,8 +252,9 @@ class MixedReleasesTest {
                         "peer.password",
                         "which the release can't prove",
                         "script.timeout",
-                        "60s");
-        settings.put("log.segment.bytes", "64MiB"); // the default: the samples have large values
+                        "60s",
+                        "log.segment.bytes",
+                        "64MiB"); // the default: the samples have large values
         upgraded.put(index, NodeInTest.serving(place.data(), settings));
         members.add(index);
         awaitWrites();
