@@ -31,6 +31,20 @@ final class Lists {
 
     private Lists() {}
 
+    /// Whether one server refuses an operation, because the list lacks its index.
+    static boolean refuses(List<Bytes> list, Operation operation) {
+        return switch (operation) {
+            case Operation.Insert(var index, _) -> !hasIndex(list.size() + 1, index);
+            case Operation.Move(_, _, var to) -> !hasIndex(list.size() + 1, to);
+            case Operation.Set(var index, _) -> !hasIndex(list.size(), index);
+            case Operation.Delete _, Operation.DeleteEach _, Operation.Reset _ -> false;
+        };
+    }
+
+    private static boolean hasIndex(int size, long index) {
+        return index >= -size && index < size;
+    }
+
     /// The result of an operation at one server.
     static List<Bytes> after(List<Bytes> before, Operation operation) {
         var list = new ArrayList<>(before);

@@ -294,6 +294,12 @@ final class Request {
                     Reader.brief(before),
                     reader.describe(place, type));
         }
+        if (operation instanceof Sequence.Operation ofList
+                && Lists.refuses((List<Bytes>) before, ofList)) {
+            throw new Mismatch(
+                    "%s has accepted %s, but the list at %s lacks that index: %s",
+                    commit, Reader.brief(operation), place, Reader.brief(before));
+        }
         var isList = operation instanceof Sequence.Operation;
         var right =
                 isList
