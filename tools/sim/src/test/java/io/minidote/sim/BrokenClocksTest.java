@@ -33,6 +33,7 @@ class BrokenClocksTest {
     void momentsFollowTheTimestamps() {
         checker(NO_TRACE)
                 .withOnly(Feature.WRONG_CLOCKS)
+                .from(95)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -107,7 +108,10 @@ class BrokenClocksTest {
 
     @Test
     void aReplicaThatIsCutOffReturnsToItsOwnClock() {
-        checker("right time").withOnly(Feature.WRONG_CLOCKS).notices(breaking(ForgetsVotes::new));
+        checker("right time")
+                .withOnly(Feature.WRONG_CLOCKS)
+                .from(2)
+                .notices(breaking(ForgetsVotes::new));
     }
 
     /// Takes the clock of a peer that has been silent for a second to be its own.

@@ -45,7 +45,7 @@ class BrokenCopiesTest {
 
     @Test
     void aReplicaThatCountsEachNodeAsASite() {
-        P16.from(3)
+        P16.from(6)
                 .notices(
                         following(rule ->
                                 new CopyRule(

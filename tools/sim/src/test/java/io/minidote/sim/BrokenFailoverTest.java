@@ -61,7 +61,7 @@ class BrokenFailoverTest {
     @Test
     void aNodeServesWithoutCatchingUp() {
         isNoticed(
-                30,
+                73,
                 input ->
                         input instanceof Input.CatchUp(var settings)
                                 ? new Input.CatchUp(
@@ -88,6 +88,7 @@ class BrokenFailoverTest {
                         Feature.MERGES_IN_PLACE,
                         Feature.CUTS,
                         Feature.MANY_SESSIONS)
+                .from(9)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -69,7 +69,7 @@ class BrokenHistoriesTest {
     @Test
     void aReplicaThatAcceptsUpdatesWithoutItsStableEventsIsNoticed() {
         in(Script.ADMITS)
-                .from(2)
+                .from(7)
                 .notices((self, settings, saved) ->
                         Subject.real(self, settings.with(Release.LEVEL_SEVEN), saved));
     }

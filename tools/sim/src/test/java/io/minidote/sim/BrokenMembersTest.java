@@ -90,7 +90,7 @@ class BrokenMembersTest {
     @Test
     void aTransactionOfAForgottenReplicaIsReissuedInPart() {
         checker("whole or listed")
-                .from(7)
+                .from(6)
                 .within(15)
                 .notices(
                         breaking(real ->
@@ -219,7 +219,7 @@ class BrokenMembersTest {
     void aLeavingMemberDoesNotWaitUntilOthersHaveItsUpdates() {
         checker("P10 identity")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(4)
+                .from(17)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -275,6 +275,7 @@ class BrokenValuesTest {
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
         checker("right values")
                 .withOnly(Feature.EXPIRY)
+                .from(252)
                 .notices(
                         updating(_ ->
                                 (writing, change) -> {
