@@ -50,6 +50,12 @@ module io.minidote.core {
     exports io.minidote.move to
             io.minidote.sim,
             io.minidote.doors;
+    exports io.minidote.near to
+            io.minidote.cli,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.sim;
     exports io.minidote.shard to
             io.minidote.benchmark,
             io.minidote.cli,

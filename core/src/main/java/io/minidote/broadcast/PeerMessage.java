@@ -5,6 +5,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.near.NearMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -486,6 +487,9 @@ public sealed interface PeerMessage {
 
     /// The refusal of an [AskToJoin]. The receiver asks again later.
     record Refused(String why) implements PeerMessage {}
+
+    /// A message about a group of near hubs, which the node handles.
+    record Near(NearMessage message) implements PeerMessage {}
 
     /// A message of the consensus library, which the node handles.
     record Consensus(Bytes bytes) implements PeerMessage {}

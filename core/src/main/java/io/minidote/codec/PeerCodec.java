@@ -16,6 +16,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.near.NearMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +68,7 @@ public final class PeerCodec {
     private static final int MAY_PAUSE = 88;
 
     private static final int HEALTH = 61;
+    private static final int NEAR = 62;
     private static final int ASK_FOR_REACH = 70;
     private static final int REACH = 71;
 
@@ -100,7 +102,7 @@ public final class PeerCodec {
 
     private PeerCodec() {}
 
-    /// Bytes of the frames in a message, so that the buffer need not grow.
+    /// Bytes of the frames or the piece in a message, so that the buffer need not grow.
     private static int size(PeerMessage message) {
         var size = 0;
         if (message instanceof PeerMessage.Updates(_, var frames, _, _, _)) {
@@ -109,7 +111,9 @@ public final class PeerCodec {
                 size += bytes <= ByteWriter.LARGE ? bytes : 0;
             }
         }
-        return size;
+        return message instanceof PeerMessage.Near(NearMessage.Piece piece)
+                ? piece.bytes().length()
+                : size;
     }
 
     public static Bytes write(Envelope envelope) {
@@ -261,6 +265,10 @@ public final class PeerCodec {
                     out.writeBytes(topic.name());
                     out.writeVarint(count);
                 });
+            }
+            case PeerMessage.Near(var message) -> {
+                out.writeByte(NEAR);
+                NearCodec.write(message, out);
             }
             case PeerMessage.Consensus(var bytes) -> {
                 out.writeByte(CONSENSUS);
@@ -423,6 +431,7 @@ public final class PeerCodec {
                                     (int) in.readVarint(Integer.MAX_VALUE, "a size"));
                     case COMPARISON -> new PeerMessage.Compare(ComparisonCodec.read(in));
                     case SUBSCRIBERS -> readSubscribers(in);
+                    case NEAR -> new PeerMessage.Near(NearCodec.read(in));
                     case CONSENSUS -> new PeerMessage.Consensus(in.readBytes());
                     case STRONG -> new PeerMessage.Strong(in.readReplica(), in.readBytes());
                     case ASK_FOR_SUBSCRIBERS -> new PeerMessage.AskForSubscribers();

@@ -20,6 +20,7 @@ public final class Eviction {
     private volatile long room = Long.MAX_VALUE;
     private volatile boolean isLogFull;
     private volatile boolean isEdge;
+    private volatile boolean followsPrimary;
     private volatile Predicate<Bytes> buckets = databases(16);
 
     /// Null unless the policy depends on the use of keys.
@@ -54,6 +55,16 @@ public final class Eviction {
 
     public void setEdge(boolean isEdge) {
         this.isEdge = isEdge;
+    }
+
+    /// Sets whether a near primary serves the clients of this node. Only that one sees which keys
+    /// they use, so it evicts first.
+    public void setFollowsPrimary(boolean follows) {
+        followsPrimary = follows;
+    }
+
+    public boolean followsPrimary() {
+        return followsPrimary;
     }
 
     /// The reason why a policy can't be chosen.

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.eviction.Eviction;
+import io.minidote.near.NearGroup;
 import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
@@ -66,6 +67,11 @@ public interface ReplicaAccess {
     /// The waits for clients that change nodes.
     default Failover failover() {
         return Failover.NONE;
+    }
+
+    /// The near hubs with which this node acts as one Redis.
+    default NearGroup near() {
+        return NearGroup.NONE;
     }
 
     /// Answers [Response.Covered] once the view covers `atLeast`.

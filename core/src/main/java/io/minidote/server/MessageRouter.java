@@ -214,6 +214,7 @@ final class MessageRouter {
             // The node handles these: no data depends on them.
             case PeerMessage.Subscribers _,
                     PeerMessage.Consensus _,
+                    PeerMessage.Near _,
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.Health _,
                     PeerMessage.EdgeResources _,

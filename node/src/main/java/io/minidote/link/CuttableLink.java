@@ -150,7 +150,8 @@ public final class CuttableLink implements Link {
         link.close();
     }
 
-    private void requirePeer(String peer) {
+    /// @throws IllegalArgumentException if no link to a node of this name can be cut
+    public void requirePeer(String peer) {
         var peers = link.status().peers();
         if (!peers.containsKey(peer) && !cut.contains(peer) && !isAbsentMember(peer)) {
             throw new IllegalArgumentException(

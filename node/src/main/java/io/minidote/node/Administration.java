@@ -97,7 +97,7 @@ public final class Administration {
             case "expel" -> expel(more, answer);
             case "hold-level", "release-level" -> changeHold(word, more, answer);
             case "poison" -> answer.accept(poison(more));
-            case "cut" -> answer.accept(cut(more));
+            case "cut" -> cut(more, answer);
             case "heal" -> heal(more, answer);
             case "found" -> answer.accept(found(more));
             default ->
@@ -337,9 +337,26 @@ public final class Administration {
         };
     }
 
-    private Answer cut(List<String> words) {
-        onLink("cut", words, CuttableLink::cut);
-        return new Answer.Told("cut off " + words.getFirst());
+    /// Near hubs first take their clients off the link.
+    private void cut(List<String> words, Consumer<Answer> answer) {
+        onLink(
+                "cut",
+                words,
+                (link, peer) -> {
+                    link.requirePeer(peer);
+                    var _ =
+                            node.started()
+                                    .failover
+                                    .near
+                                    .part(peer)
+                                    .thenRun(() -> link.cut(peer))
+                                    .whenComplete((_, failed) ->
+                                            answer.accept(
+                                                    failed == null
+                                                            ? new Answer.Told("cut off " + peer)
+                                                            : new Answer.Refused(
+                                                                    "cut " + failed.getMessage())));
+                });
     }
 
     /// Answers when the links work and both sides have caught up, or at the timeout.

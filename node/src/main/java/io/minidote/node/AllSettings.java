@@ -55,6 +55,7 @@ interface AllSettings
                     PEER_ADMITTED,
                     PEER_COMPRESSION,
                     PEER_MAX_RATE,
+                    PEER_NEAR,
                     NODES,
                     JOIN,
                     JOIN_EXPECT,

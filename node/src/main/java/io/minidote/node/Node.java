@@ -17,6 +17,8 @@ import io.minidote.link.LinkOptions;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.tcp.JGroupsLink;
 import io.minidote.memory.MemoryGuard;
+import io.minidote.near.NearGroup;
+import io.minidote.near.NearStatus;
 import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
@@ -285,6 +287,16 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public Failover failover() {
         return failover;
+    }
+
+    @Override
+    public NearGroup near() {
+        return failover.near;
+    }
+
+    /// The near hubs with which this node acts as one Redis.
+    public NearStatus nearStatus() {
+        return failover.near.status();
     }
 
     @Override

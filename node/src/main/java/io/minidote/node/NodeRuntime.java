@@ -64,6 +64,7 @@ final class NodeRuntime implements AutoCloseable {
     final Readiness readiness;
     final FailoverGate failover;
     private final PeerReceiver receiver;
+    private final NearFacts nearFacts;
 
     /// Whether [#close] was called.
     private volatile boolean isClosing;
@@ -128,6 +129,7 @@ final class NodeRuntime implements AutoCloseable {
         earlierViews = new EarlierViews(options, loop);
         readiness = new Readiness(this, options.diskWatch(), failover, indexes);
         receiver = new PeerReceiver(this, knownPeers);
+        nearFacts = new NearFacts(this, eviction);
         thread =
                 Thread.ofPlatform()
                         .daemon(false) // a program runs until its nodes are closed
@@ -140,9 +142,13 @@ final class NodeRuntime implements AutoCloseable {
     void begin() throws IOException {
         try {
             if (link.isPresent()) {
+                failover.near.start(
+                        nearFacts,
+                        configuration.get(Setting.PEER_NEAR).filter(_ -> !configuration.isEdge()));
                 link.get().start(receiver);
             }
         } catch (IOException | RuntimeException failed) {
+            failover.near.end();
             loop.log().close();
             storage.stoppedCleanly();
             throw failed;
@@ -227,12 +233,15 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     /// Sends a message, unless this node has no data yet.
-    void send(String peer, PeerMessage message) {
+    ///
+    /// @return whether the link has taken it
+    boolean send(String peer, PeerMessage message) {
         var view = view();
         if (link.isPresent() && !view.membership().members().isEmpty()) {
             var envelope = new Envelope(storage.replica(), view.membership().cluster(), message);
-            link.get().send(peer, PeerCodec.write(envelope), Priority.of(message));
+            return link.get().send(peer, PeerCodec.write(envelope), Priority.of(message));
         }
+        return false;
     }
 
     /// Stops the loop, and waits until its thread has ended.

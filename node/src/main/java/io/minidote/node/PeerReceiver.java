@@ -66,6 +66,7 @@ final class PeerReceiver implements Link.Receiver {
         endRepeats(peer);
         node.loop.tell(new Input.Connected(peer));
         node.subscribers.connected(peer);
+        node.failover.near.connected(peer);
     }
 
     private static String secondsSince(long then) {
@@ -94,6 +95,7 @@ final class PeerReceiver implements Link.Receiver {
         node.readiness.disconnected(peer);
         node.loop.tell(new Input.Disconnected(peer));
         node.subscribers.disconnected(peer);
+        node.failover.near.disconnected(peer);
         node.loop.capacities().disconnected(peer);
         node.loop.resources().disconnected(peer);
     }
@@ -105,6 +107,7 @@ final class PeerReceiver implements Link.Receiver {
     @Override
     public void lost(String peer) {
         node.loop.tell(new Input.Lost(peer));
+        node.failover.near.lost(peer);
     }
 
     @Override
@@ -177,6 +180,11 @@ final class PeerReceiver implements Link.Receiver {
     private void received(Envelope envelope, int length) {
         var peer = envelope.from().name();
         switch (envelope.message()) {
+            case PeerMessage.Near(var message) -> {
+                if (isOfCluster(envelope)) {
+                    node.failover.near.received(envelope.from(), message);
+                }
+            }
             case PeerMessage.Subscribers told when isOfCluster(envelope) ->
                     node.subscribers.told(peer, told);
             case PeerMessage.AskForSubscribers() when isOfCluster(envelope) ->

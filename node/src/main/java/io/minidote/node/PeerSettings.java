@@ -102,6 +102,13 @@ interface PeerSettings {
                     LineOptions.USUAL.maxRate(),
                     "maximum rate at which this node sends to each peer, after compression, such as 20 Mbit/s");
 
+    Setting<Optional<Duration>> PEER_NEAR =
+            new Setting<>(
+                    "peer.near",
+                    SettingType.duration(Duration.ofMillis(1)).orOff(),
+                    Optional.of(Duration.ofMillis(5)),
+                    "round trip up to which hubs act as one Redis: one of them runs the commands of all their Redis clients; `off`: this node runs its own");
+
     Setting<List<Place>> JOIN =
             new Setting<>(
                     "join",

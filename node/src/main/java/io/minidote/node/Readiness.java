@@ -199,6 +199,11 @@ public final class Readiness {
                         && reasons().stream().anyMatch(it -> !it.kind().needsHealthyMember());
     }
 
+    /// Whether this node is ready, and takes writes.
+    boolean suitsClients() {
+        return !refusesWrites() && reasons().isEmpty();
+    }
+
     /// The [#substitute], if this node refuses writes. It stays ready, because it serves reads.
     public Optional<String> writableMember() {
         return refusesWrites() ? substitute() : Optional.empty();

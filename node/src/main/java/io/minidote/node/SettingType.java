@@ -74,14 +74,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
             number("a port, 0 (any that is free) to 65535", 0, 65_535);
 
     /// Nothing where there is to be no port.
-    static final SettingType<Optional<Integer>> PORT_OR_OFF =
-            new SettingType<>(
-                    PORT.right() + ", or off",
-                    text ->
-                            text.equals("off")
-                                    ? Optional.empty()
-                                    : Optional.of(PORT.parse().apply(text)),
-                    port -> port.map(PORT.print()).orElse("off"));
+    static final SettingType<Optional<Integer>> PORT_OR_OFF = PORT.orOff();
 
     static final SettingType<List<String>> HOST_NAMES =
             list(
@@ -181,6 +174,17 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                         .formatted(printDuration(least));
         return new SettingType<>(right, DurationText::parse, SettingType::printDuration)
                 .only(duration -> duration.compareTo(least) >= 0);
+    }
+
+    /// The same, or nothing for `off`.
+    SettingType<Optional<T>> orOff() {
+        return new SettingType<>(
+                right + ", or off",
+                text ->
+                        text.equalsIgnoreCase("off")
+                                ? Optional.empty()
+                                : Optional.of(parse.apply(text)),
+                value -> value.map(print).orElse("off"));
     }
 
     static SettingType<Long> bytes(long least, long most) {

@@ -2,7 +2,9 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.VectorClock;
+import io.minidote.near.host.NearHost;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Failover;
@@ -50,6 +52,8 @@ public final class FailoverGate implements Failover {
             return Duration.between(clock.now(), time);
         }
     }
+
+    public final NearHost near = new NearHost();
 
     private final List<Connections> doors = new CopyOnWriteArrayList<>();
     private final StallWatch stalls = new StallWatch(this::stalled);
@@ -216,6 +220,7 @@ public final class FailoverGate implements Failover {
             return;
         }
         var deadline = beginStop(node.clock().now()).plus(node.options().drainTimeout());
+        near.leave(Durations.fraction(node.until(deadline), 2));
         var held = beginHold();
         if (held.isDone()) {
             return;
@@ -428,6 +433,8 @@ public final class FailoverGate implements Failover {
     void perform(Action.OfFailover action, Consumer<Input> replica) {
         switch (action) {
             case Action.Admit decided -> decide(decided);
+            // Its clients are served by the same primary at both nodes.
+            case Action.HandBack(var member, _) when near.status().members().contains(member) -> {}
             case Action.HandBack(var member, var age) -> {
                 LOG.info(
                         "{} is ready: closing the connections of the last {} s (connect.hand-back)",
@@ -455,6 +462,7 @@ public final class FailoverGate implements Failover {
     /// The node has ended.
     void end() {
         membersChanged(false);
+        near.end();
         var held = hold;
         if (held != null) {
             held.complete(false);

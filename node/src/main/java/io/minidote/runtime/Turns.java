@@ -234,7 +234,7 @@ final class Turns {
         inputs.add(node.writer.roomInput(room));
         var usual = inputs.size();
         node.failover.addStall(began, inputs);
-        var pause = pacing.pauseNanos(began, mails);
+        var pause = node.failover.near.awaitsCopies() ? 0 : pacing.pauseNanos(began, mails);
         if (pause != toldPause) {
             toldPause = pause;
             inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
@@ -542,6 +542,7 @@ final class Turns {
         }
         node.gateway.show(newest, node.incarnation().replica().latestChanges());
         followPermits();
+        node.failover.near.published(newest);
     }
 
     // --- the doors

@@ -146,6 +146,12 @@ public final class Evictor {
         return eviction.limit(memory.max());
     }
 
+    /// The weight down to which this replica evicts.
+    private long threshold() {
+        var defers = eviction.followsPrimary() && !eviction.isProcessFull();
+        return limit() + (defers ? Math.min(memory.reserve(), limit()) / 2 : 0);
+    }
+
     private long weight() {
         return data.weight() - Math.min(remains.weight(), allowance);
     }
@@ -268,7 +274,7 @@ public final class Evictor {
     public void merged(Collection<Location> partial) {
         fragments.addAll(partial);
         removeFragments();
-        ceiling = Math.max(limit(), weight() - STEP);
+        ceiling = Math.max(threshold(), weight() - STEP);
     }
 
     /// Applies the transaction of a peer, and notes its uses, remains and fragments.
@@ -381,13 +387,13 @@ public final class Evictor {
                             ? memory.reserve() + limit() / 2
                             : Math.min(memory.reserve() / 2, limit() / 4);
         }
-        ceiling = Math.max(limit(), weight() - STEP);
+        ceiling = Math.max(threshold(), weight() - STEP);
         makeRoom(Collections.emptySet());
     }
 
     /// Whether the next tick has nothing to evict.
     public boolean isIdle() {
-        return (fragments.isEmpty() || !mayWrite()) && (weight() <= limit() || !canEvict());
+        return (fragments.isEmpty() || !mayWrite()) && (weight() <= threshold() || !canEvict());
     }
 
     private void makeRoom(Set<Location> spared) {

@@ -1,0 +1,472 @@
+package io.minidote.near;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.near.NearRole.Route;
+import io.minidote.near.Stance.Claim;
+import io.minidote.near.Stance.Stage;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the primary of a group. There are no terms and no votes, so each side of a partition has
+/// one.
+///
+/// 1. A member follows the best claim that it hears, directly or through one member. A primary
+///    yields to a better claim. So a returning node never displaces a primary with followers.
+/// 2. Without a claim, the fittest member makes one; among equals the first by name.
+/// 3. A claimant serves when all present members follow it, and it has their data.
+/// 4. A member is absent after [#SILENCE], or when its machine refuses connections.
+/// 5. A node that has not greeted for the [#LEASE] resigns: the others may have given it up.
+///
+/// Each step begins with [#pass], takes any inputs, and ends with [#decide]. All times are
+/// nanoseconds since any beginning.
+public final class Election {
+
+    /// The longest time between two steps while the group has other members.
+    public static final Duration STEP = Duration.ofMillis(100);
+
+    /// It also limits each wait of a claim.
+    static final long SILENCE = Duration.ofSeconds(3).toNanos();
+
+    public static final long LEASE = Duration.ofMillis(2_500).toNanos();
+
+    private static final long GREETING = Duration.ofMillis(500).toNanos();
+    private static final long SHAKY = Duration.ofMinutes(1).toNanos();
+
+    /// The consequences of a step that its [#role] does not show.
+    public interface Output {
+
+        void greet(String member, Stance stance, boolean asks);
+
+        /// A member has fallen silent, or its process has ended.
+        void lost(String member);
+
+        /// This node has given its claim up without finishing its writes.
+        void resigned();
+
+        /// This node has stood still, so the members may have ended its tunnels.
+        void stalled();
+    }
+
+    /// The facts about its node on which a decision rests.
+    ///
+    /// @param fitness never [Fitness#SHAKY]
+    /// @param clock that of its view
+    /// @param isMeasuring whether the group may still lack members
+    /// @param awaitsCopies whether replies wait for followers
+    public record Facts(
+            Fitness fitness, VectorClock clock, boolean isMeasuring, boolean awaitsCopies) {}
+
+    private static final class Member {
+
+        /// By [#running].
+        long heardAt;
+
+        boolean isConnected;
+        boolean isDown;
+
+        /// Whether an operator cuts its link, at that member or at this one.
+        boolean hasParted;
+
+        boolean isCut;
+        boolean wasHeard = true;
+        boolean isGreetingDue = true;
+        boolean isAsked = true;
+
+        /// Null from its absence until its next greeting.
+        @Nullable Stance told;
+
+        VectorClock clock = VectorClock.EMPTY;
+
+        /// Its clock when it began to follow the claim that gathers here.
+        @Nullable VectorClock needed;
+    }
+
+    /// A claim of another node, and the member that has told it.
+    private record Offer(Claim claim, String via) {
+        static final Comparator<Offer> RANK =
+                Comparator.comparing(Offer::claim, Claim.RANK)
+                        .thenComparing(Offer::via, Comparator.reverseOrder());
+    }
+
+    private final String self;
+    private final Output output;
+    private final Map<String, Member> members = new TreeMap<>();
+    private long run;
+    private long now;
+
+    /// The time without this node's own pauses, in which it could hear no member.
+    private long running;
+
+    private long greetedAt;
+    private long shakyAt;
+    private long claims;
+
+    /// At most one of these two is present.
+    private @Nullable Claim own;
+
+    private @Nullable Offer followed;
+
+    /// The begin of the own claim's stage, by [#running].
+    private long stageBegan;
+
+    /// The latest claims for which the door has reported [#moved] and [#settled].
+    private @Nullable Claim moved;
+
+    private @Nullable Claim settled;
+    private Stance stance;
+
+    /// @param run a random number
+    public Election(String self, long run, long now, Output output) {
+        this.self = self;
+        this.run = run;
+        this.now = now;
+        this.output = output;
+        greetedAt = now;
+        shakyAt = now;
+        stance = new Stance(run, Optional.empty(), false, false, Fitness.LOADING);
+    }
+
+    // --- inputs
+
+    /// Begins a step.
+    public void pass(long time) {
+        running += Math.min(time - now, 2 * STEP.toNanos());
+        now = time;
+        if (now - greetedAt > LEASE && hasCompany()) {
+            run++;
+            shakyAt = now;
+            greetedAt = now;
+            resign();
+            output.stalled();
+        }
+    }
+
+    /// Sets the other members of the group. A new one has [#SILENCE] for its first greeting.
+    ///
+    /// @param isDown whether the machine of a member refuses connections
+    public void members(
+            Collection<String> names, Predicate<String> isConnected, Predicate<String> isDown) {
+        members.keySet().retainAll(names);
+        for (var name : names) {
+            var member = members.get(name);
+            if (member == null) {
+                member = new Member();
+                member.heardAt = running;
+                members.put(name, member);
+            }
+            if (isConnected.test(name) && !member.isConnected) {
+                member.isGreetingDue = true;
+                member.isAsked = true;
+                member.isCut = false;
+            }
+            member.isConnected = isConnected.test(name);
+            member.isDown |= !member.isConnected && isDown.test(name);
+        }
+    }
+
+    /// The link to a member has ended, although it may be back at the next [#members].
+    public void disconnected(String name) {
+        var member = members.get(name);
+        if (member != null) {
+            member.isConnected = false;
+        }
+    }
+
+    /// A greeting counts only while the link works in both directions.
+    public void greeted(String name, NearMessage.Greeting greeting) {
+        var member = members.get(name);
+        if (member != null && member.isConnected && !member.isCut) {
+            member.isGreetingDue |= greeting.asks() || member.told == null;
+            member.heardAt = running;
+            member.isDown = false;
+            member.hasParted = false;
+            member.told = greeting.stance();
+            member.clock = greeting.clock();
+        }
+    }
+
+    /// Counts a member as absent at once, but keeps its tunnels.
+    ///
+    /// @param isCut whether this node cuts the link. It then ignores the member until they connect
+    ///   again
+    public void part(String name, boolean isCut) {
+        var member = members.get(name);
+        if (member != null) {
+            member.hasParted = true;
+            member.isCut |= isCut;
+        }
+    }
+
+    /// The subscribers of this node have arrived at a claimant.
+    public void moved(Claim claim) {
+        moved = claim;
+    }
+
+    /// The writes that began under an own claim are on disk.
+    public void settled(Claim claim) {
+        settled = claim;
+    }
+
+    // --- the decision
+
+    /// Ends a step.
+    public void decide(Facts facts) {
+        var fitness =
+                facts.fitness() == Fitness.FIT && now - shakyAt < SHAKY
+                        ? Fitness.SHAKY
+                        : facts.fitness();
+        noteAbsences();
+        var best = bestOffer();
+        if (own != null) {
+            endIfDue(best, fitness, facts.awaitsCopies());
+        }
+        if (own == null && best == null && !facts.isMeasuring() && isFirst(fitness)) {
+            own = new Claim(self, run, ++claims, Stage.GATHERING, false);
+            stageBegan = running;
+            members.values().forEach(member -> member.needed = null);
+        }
+        if (own != null && own.stage() == Stage.GATHERING && hasGathered(own, facts.clock())) {
+            enter(own, Stage.SERVING);
+        }
+        followed = own == null ? best : null;
+        greet(stance(fitness));
+    }
+
+    private void noteAbsences() {
+        members.forEach((name, member) -> {
+            if (member.wasHeard && !isHeard(member)) {
+                output.lost(name);
+            }
+            member.wasHeard = isHeard(member);
+            member.told = isPresent(member) ? member.told : null;
+        });
+    }
+
+    private boolean isHeard(Member member) {
+        return !member.isDown && running - member.heardAt < SILENCE;
+    }
+
+    private boolean isPresent(Member member) {
+        return isHeard(member) && !member.hasParted;
+    }
+
+    private @Nullable Offer bestOffer() {
+        Offer best = null;
+        for (var each : members.entrySet()) {
+            var told = each.getValue().told;
+            var claim = told == null ? null : told.claim().orElse(null);
+            if (told != null
+                    && claim != null
+                    && (claim.node().equals(each.getKey())
+                            || told.forwards() && isOutOfReach(claim.node()))) {
+                var offer = new Offer(claim, each.getKey());
+                best = best == null || Offer.RANK.compare(offer, best) > 0 ? offer : best;
+            }
+        }
+        return best;
+    }
+
+    /// Whether a member may be running, although this node does not hear it.
+    private boolean isOutOfReach(String name) {
+        var member = members.get(name);
+        return member != null && !isPresent(member) && !member.isDown;
+    }
+
+    private void endIfDue(@Nullable Offer best, Fitness fitness, boolean awaitsCopies) {
+        var claim = claim().orElseThrow();
+        if (claim.stage() == Stage.ENDING) {
+            if (settled != null && settled.is(claim) && !awaitsCopies) {
+                own = null;
+            } else if (running - stageBegan >= SILENCE) {
+                resign();
+            }
+        } else if (best != null && Claim.RANK.compare(best.claim(), claim) > 0
+                || hasSuccessor(fitness)) {
+            if (claim.stage() == Stage.GATHERING) {
+                own = null;
+            } else {
+                enter(claim, Stage.ENDING);
+            }
+        }
+    }
+
+    private boolean hasSuccessor(Fitness fitness) {
+        return members.values().stream()
+                .anyMatch(it -> it.told != null && fitness.yieldsTo(it.told.fitness()));
+    }
+
+    private void enter(Claim claim, Stage stage) {
+        own = new Claim(self, claim.run(), claim.number(), stage, false);
+        stageBegan = running;
+    }
+
+    private void resign() {
+        if (own != null) {
+            own = null;
+            output.resigned();
+        }
+    }
+
+    /// Whether every present member has greeted, and none without a claim comes before this one.
+    private boolean isFirst(Fitness fitness) {
+        return fitness.isAble()
+                && members.entrySet().stream()
+                        .noneMatch(each -> {
+                            var told = each.getValue().told;
+                            if (told == null) {
+                                return isPresent(each.getValue());
+                            }
+                            var order = told.fitness().compareTo(fitness);
+                            return told.claim().isEmpty()
+                                    && (order < 0
+                                            || order == 0 && each.getKey().compareTo(self) < 0);
+                        });
+    }
+
+    private boolean hasGathered(Claim claim, VectorClock clock) {
+        var isComplete = moved != null && moved.is(claim);
+        for (var member : members.values()) {
+            var told = member.told;
+            if (member.needed == null && told != null && told.follows(claim) && told.hasMoved()) {
+                // A member that loads has confirmed no write, and may be unable to send any.
+                member.needed =
+                        told.fitness() == Fitness.LOADING ? VectorClock.EMPTY : member.clock;
+            }
+            isComplete &=
+                    !isPresent(member) || member.needed != null && clock.covers(member.needed);
+        }
+        return isComplete || running - stageBegan >= SILENCE;
+    }
+
+    private Stance stance(Fitness fitness) {
+        var claim = claim();
+        return new Stance(
+                run,
+                claim,
+                followed != null
+                        && followed.via().equals(followed.claim().node())
+                        && fitness != Fitness.STOPPING,
+                claim.isPresent() && moved != null && moved.is(claim.get()),
+                fitness);
+    }
+
+    private void greet(Stance next) {
+        var isForAll = !next.equals(stance) || now - greetedAt >= GREETING;
+        stance = next;
+        greetedAt = isForAll ? now : greetedAt;
+        members.forEach((name, member) -> {
+            if ((isForAll || member.isGreetingDue) && member.isConnected && !member.isCut) {
+                output.greet(name, next, member.isAsked);
+                member.isGreetingDue = false;
+                member.isAsked = false;
+            }
+        });
+    }
+
+    // --- results
+
+    /// The claim that this node makes or follows.
+    public Optional<Claim> claim() {
+        var claim = own;
+        if (claim == null) {
+            return Optional.ofNullable(followed).map(Offer::claim);
+        }
+        var isFollowed =
+                members.values().stream().anyMatch(it -> it.told != null && it.told.follows(claim));
+        return Optional.of(new Claim(self, claim.run(), claim.number(), claim.stage(), isFollowed));
+    }
+
+    public NearRole role() {
+        if (own != null) {
+            return NearRole.of(
+                    switch (own.stage()) {
+                        case ENDING -> NearRole.Kind.ENDING;
+                        case GATHERING -> NearRole.Kind.GATHERING;
+                        case SERVING -> NearRole.Kind.PRIMARY;
+                    });
+        }
+        if (!stance.fitness().isAble()) {
+            return NearRole.of(NearRole.Kind.WITHDRAWN);
+        }
+        var offer = followed;
+        var via = offer == null ? null : members.get(offer.via());
+        return offer == null
+                        || via == null
+                        || !via.isConnected
+                        || offer.claim().stage() == Stage.ENDING
+                ? NearRole.SEEKING
+                : new NearRole(
+                        NearRole.Kind.FOLLOWER,
+                        new Route(offer.claim().node(), offer.via(), offer.claim().run()));
+    }
+
+    /// The member that has to learn of each copy here: the claimant, if this node hears it.
+    public Optional<String> copiesFor() {
+        return Optional.ofNullable(followed)
+                .filter(it -> it.via().equals(it.claim().node()))
+                .map(Offer::via);
+    }
+
+    /// The followers of this node that count as copies, with the clocks of their greetings.
+    public Map<String, VectorClock> followers() {
+        var followers = new TreeMap<String, VectorClock>();
+        members.forEach((name, member) -> {
+            var told = member.told;
+            if (own != null && told != null && told.follows(own) && told.fitness().isAble()) {
+                followers.put(name, member.clock);
+            }
+        });
+        return followers;
+    }
+
+    /// The ways to the members that are present, and have greeted.
+    public List<Route> present() {
+        return members.entrySet().stream()
+                .<Route>mapMulti((each, routes) -> {
+                    var told = each.getValue().told;
+                    if (told != null) {
+                        routes.accept(new Route(each.getKey(), each.getKey(), told.run()));
+                    }
+                })
+                .toList();
+    }
+
+    /// The members that may have a primary of their own.
+    public List<String> outOfReach() {
+        return members.keySet().stream().filter(this::isOutOfReach).toList();
+    }
+
+    public List<String> down() {
+        return members.entrySet().stream()
+                .filter(each -> each.getValue().isDown)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// Whether another member is present, and so would replace this node after a stall.
+    public boolean hasCompany() {
+        return members.values().stream().anyMatch(this::isPresent);
+    }
+
+    /// The time of the latest greeting to all members.
+    public long greetedAt() {
+        return greetedAt;
+    }
+
+    public long run() {
+        return run;
+    }
+
+    /// Whether a primary serves, and no present member has lost its connection.
+    public boolean isCalm() {
+        return claim().filter(it -> it.stage() == Stage.SERVING).isPresent()
+                && members.values().stream().allMatch(it -> it.isConnected || !isPresent(it));
+    }
+}

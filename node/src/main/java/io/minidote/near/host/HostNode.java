@@ -1,0 +1,28 @@
+package io.minidote.near.host;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.near.Fitness;
+import io.minidote.near.NearMessage;
+import io.minidote.state.View;
+
+/// The node of a [NearHost]. For any thread; no method blocks.
+public interface HostNode {
+
+    ReplicaId replica();
+
+    View view();
+
+    /// Never [Fitness#SHAKY].
+    Fitness fitness();
+
+    boolean isReadOnly();
+
+    /// @return whether the link has taken the message
+    boolean send(String peer, NearMessage message);
+
+    /// Whether the machine of a peer has refused the latest connection.
+    boolean isDown(String peer);
+
+    /// Tells whether another node serves the clients of this one.
+    void follows(boolean hasPrimary);
+}

@@ -1,0 +1,55 @@
+package io.minidote.node;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.eviction.Eviction;
+import io.minidote.near.Fitness;
+import io.minidote.near.NearMessage;
+import io.minidote.near.host.HostNode;
+import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.state.View;
+
+/// A running node as its group sees it.
+record NearFacts(NodeRuntime node, Eviction eviction) implements HostNode {
+
+    @Override
+    public ReplicaId replica() {
+        return node.storage.replica();
+    }
+
+    @Override
+    public View view() {
+        return node.view();
+    }
+
+    @Override
+    public Fitness fitness() {
+        if (!node.isComplete() || node.serving() instanceof Serving.NotYet) {
+            return Fitness.LOADING;
+        }
+        if (node.failover.isDraining() || node.isClosing()) {
+            return Fitness.STOPPING;
+        }
+        return node.readiness.suitsClients() ? Fitness.FIT : Fitness.TROUBLED;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return view().move().isReadOnly(node.name);
+    }
+
+    @Override
+    public boolean send(String peer, NearMessage message) {
+        return node.send(peer, new PeerMessage.Near(message));
+    }
+
+    @Override
+    public boolean isDown(String peer) {
+        return node.link.isPresent() && node.link.get().isDown(peer);
+    }
+
+    @Override
+    public void follows(boolean hasPrimary) {
+        eviction.setFollowsPrimary(hasPrimary);
+    }
+}
