@@ -30,7 +30,10 @@ public enum Capability {
     /// Edits of strings in the order of time, with transactions and appends kept together.
     TIMED_EDITS(8),
     /// Records of replacements of whole values, and marks of new values.
-    WHOLE_VALUES(8);
+    WHOLE_VALUES(8),
+
+    /// Near hubs elect a primary, and relay their Redis clients to it.
+    NEAR_GROUPS(8);
 
     /// The level of this release.
     public static final int NEWEST_LEVEL = 8;

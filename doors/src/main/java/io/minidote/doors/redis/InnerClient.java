@@ -5,6 +5,7 @@ import io.minidote.base.Latin1;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
+import io.minidote.doors.sockets.InnerChannel;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -28,6 +29,9 @@ public final class InnerClient implements AutoCloseable {
     static final int LONGEST = 1 << 20;
 
     private static final int DEEPEST = 64;
+
+    /// The time for the session to return from the primary.
+    private static final Duration RECALL = Duration.ofSeconds(1);
 
     /// Follows the last bytes of the connection.
     private static final byte[] END = new byte[0];
@@ -71,6 +75,7 @@ public final class InnerClient implements AutoCloseable {
 
     /// The database that the connection has selected.
     public int database() {
+        connection.recall(RECALL).join();
         return connection.clientInfo().database;
     }
 

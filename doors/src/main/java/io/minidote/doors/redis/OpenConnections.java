@@ -1,6 +1,7 @@
 package io.minidote.doors.redis;
 
 import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.sockets.InnerChannel;
 import io.minidote.replica.Failover;
 
 /// The connections of a door, for a node that stops or hands clients back.
@@ -18,7 +19,7 @@ record OpenConnections(DoorContext door) implements Failover.Connections {
 
     @Override
     public void handBack(long since) {
-        for (var each : door.connections()) {
+        for (var each : door.allConnections()) {
             if (!(each.channel() instanceof InnerChannel)) {
                 each.thread().execute(() -> each.handBack(since));
             }

@@ -24,6 +24,7 @@ import io.minidote.doors.sockets.ClientLoops;
 import io.minidote.doors.sockets.NettyVersion;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
+import io.minidote.near.NearGroup;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.transaction.Announcement;
 import io.netty.channel.Channel;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
@@ -58,12 +60,17 @@ public final class RedisDoor implements AutoCloseable {
     private final DoorContext context;
     private final AtomicLong ids = new AtomicLong();
 
+    /// Added to the ids of clients if the node has peers, because a session keeps its id at each
+    /// member. All ids stay below 2^53, up to which JavaScript is exact.
+    private final long idsInGroup = ThreadLocalRandom.current().nextLong(1, 1 << 20) << 32;
+
     /// Starts the updates that an event loop has read.
     private final Map<EventLoop, Runnable> flushes = new ConcurrentHashMap<>();
 
     private final ClientLoops loops;
     private final Listeners listening;
     private final Runnable detach;
+    private final Runnable leaveGroup;
 
     private RedisDoor(DoorContext context, boolean listens) throws IOException {
         this.context = context;
@@ -77,12 +84,14 @@ public final class RedisDoor implements AutoCloseable {
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(connections());
+        leaveGroup = context.near().attach(new NearSessions(context, loops, this::connection));
         try {
             listening =
                     listens
                             ? new Listeners(bootstrap, options.host(), options.port())
                             : new Listeners();
         } catch (IOException failed) {
+            leaveGroup.run();
             loops.stop();
             throw failed;
         }
@@ -119,8 +128,15 @@ public final class RedisDoor implements AutoCloseable {
     }
 
     private Connection connection(Channel channel) {
+        var isAlone =
+                context.near() == NearGroup.NONE
+                        || context.replica().hasLoaded() && !context.near().isPossible();
+        return connection(channel, ids.incrementAndGet() + (isAlone ? 0 : idsInGroup));
+    }
+
+    private Connection connection(Channel channel, long id) {
         var flush = flushes.computeIfAbsent(channel.eventLoop(), this::flush);
-        return new Connection(context, channel, ids.incrementAndGet(), flush);
+        return new Connection(context, channel, id, flush);
     }
 
     /// Starts all updates that an event loop has read in one round, so that they share a sync.
@@ -173,7 +189,15 @@ public final class RedisDoor implements AutoCloseable {
             boolean listens)
             throws IOException {
         NettyVersion.demand();
-        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table), listens);
+        return new RedisDoor(
+                new DoorContext(
+                        options,
+                        replica,
+                        admin,
+                        nodeInfo,
+                        table,
+                        listens ? replica.near() : NearGroup.NONE),
+                listens);
     }
 
     /// The users for a node without such a door, whose rules may also name `more` commands.
@@ -304,6 +328,7 @@ public final class RedisDoor implements AutoCloseable {
     /// after a quarter of that time, a second at most. Scripts are stopped then, too.
     @Override
     public void close() {
+        leaveGroup.run();
         detach.run();
         listening.close();
         context.close();

@@ -62,6 +62,17 @@ public final class Login extends UserRights {
         isProvisional = true;
     }
 
+    /// Continues the login of a session that comes from another node.
+    public void continueAs(Bytes name, boolean hasEntered, boolean hasCredentials) {
+        as(name);
+        entered = hasEntered;
+        this.hasCredentials = hasCredentials;
+    }
+
+    public boolean hasCredentials() {
+        return hasCredentials;
+    }
+
     public boolean isProvisional() {
         return isProvisional;
     }

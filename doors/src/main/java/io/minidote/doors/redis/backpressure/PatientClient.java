@@ -3,6 +3,7 @@ package io.minidote.doors.redis.backpressure;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.near.NearGroup;
 import io.minidote.replica.Batch;
 import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Intent;
@@ -65,6 +66,7 @@ public final class PatientClient {
     }
 
     private final ReplicaAccess replica;
+    private final NearGroup near;
     private final WaitingLine line;
     private final Channel channel;
     private final Runnable goOn;
@@ -76,8 +78,14 @@ public final class PatientClient {
     private boolean retries;
 
     /// @param goOn continues the connection after a retry
-    public PatientClient(ReplicaAccess replica, WaitingLine line, Channel channel, Runnable goOn) {
+    public PatientClient(
+            ReplicaAccess replica,
+            NearGroup near,
+            WaitingLine line,
+            Channel channel,
+            Runnable goOn) {
         this.replica = replica;
+        this.near = near;
         this.line = line;
         this.channel = channel;
         this.goOn = goOn;
@@ -154,12 +162,36 @@ public final class PatientClient {
                     if (response instanceof Response.Busy busy && busy.isQueueFull()) {
                         refused[0] = true;
                     } else {
-                        next.answer().accept(response);
+                        answerAfterCopy(response, next.answer());
                     }
                 };
         unanswered.incrementAndGet();
         next.question().ask(new ClientCallback(channel, answer));
         return !refused[0];
+    }
+
+    /// A primary answers a write when a follower has it. From any thread.
+    private void answerAfterCopy(Response response, Consumer<Response> answer) {
+        var clock =
+                !near.awaitsCopies()
+                        ? null
+                        : switch (response) {
+                            case Response.Updated updated -> updated.clock();
+                            case Response.UpdatedEach each -> each.clock();
+                            default -> null;
+                        };
+        if (clock == null) {
+            answer.accept(response);
+        } else {
+            near.afterCopy(
+                    clock,
+                    isConfirmed ->
+                            answer.accept(
+                                    isConfirmed
+                                            ? response
+                                            : new Response.Unknown(
+                                                    "this node is no longer the primary")));
+        }
     }
 
     private void retryLater() {

@@ -42,7 +42,7 @@ public final class Client {
         clientInfo = new ClientInfo(channel, id);
         login = new Login(clientInfo, door.users(), door.replica(), connected::describe);
         replyMode = new ReplyMode(clientInfo);
-        replica = new PatientClient(door.replica(), door.line(), channel, proceed);
+        replica = new PatientClient(door.replica(), door.near(), door.line(), channel, proceed);
         wake = new Wakeup(channel.eventLoop(), proceed);
     }
 
@@ -73,7 +73,7 @@ public final class Client {
 
     /// The same for requests that continue after this connection has closed.
     public PatientClient lastingReplica() {
-        return new PatientClient(door.replica(), door.line(), channel, () -> {});
+        return new PatientClient(door.replica(), door.near(), door.line(), channel, () -> {});
     }
 
     /// About the time at which the current request began, by [System#nanoTime].

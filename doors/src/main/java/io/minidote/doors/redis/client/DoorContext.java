@@ -20,6 +20,7 @@ import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.pubsub.Invalidations;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.pubsub.Subscriptions;
+import io.minidote.doors.redis.relay.SharedSettings;
 import io.minidote.doors.redis.script.RunningScript;
 import io.minidote.doors.redis.script.ScriptCache;
 import io.minidote.doors.redis.script.ScriptContext;
@@ -31,6 +32,7 @@ import io.minidote.doors.redis.statistics.Monitors;
 import io.minidote.doors.redis.statistics.Rates;
 import io.minidote.doors.users.Users;
 import io.minidote.eviction.Eviction;
+import io.minidote.near.NearGroup;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.shard.ShardMap;
 import io.netty.channel.Channel;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +68,8 @@ public final class DoorContext implements ScriptContext {
 
     private final RedisDoorOptions options;
     private final ReplicaAccess replica;
+    private final NearGroup near;
+    private final SharedSettings sharedSettings;
     private final Admin admin;
     private final NodeInfo nodeInfo;
     private final @Nullable ShardMap shards;
@@ -120,7 +125,10 @@ public final class DoorContext implements ScriptContext {
             ReplicaAccess replica,
             Admin admin,
             NodeInfo nodeInfo,
-            CommandTable commands) {
+            CommandTable commands,
+            NearGroup near) {
+        this.near = near;
+        sharedSettings = new SharedSettings(near);
         this.options = options;
         this.replica = replica;
         eviction = replica.eviction();
@@ -175,15 +183,23 @@ public final class DoorContext implements ScriptContext {
         connections.remove(connection);
     }
 
-    /// All connections, the oldest first.
+    /// All connections, also those whose session is at another node. It follows later changes.
+    public Collection<Connected> allConnections() {
+        return Collections.unmodifiableSet(connections.keySet());
+    }
+
+    /// The connections whose session is here, by their ids.
     public List<Connected> connections() {
         return connections.keySet().stream()
+                .filter(each -> !each.clientInfo().isAway)
                 .sorted(Comparator.comparingLong(each -> each.clientInfo().id))
                 .toList();
     }
 
     public Optional<Connected> connection(long id) {
-        return connections.keySet().stream().filter(each -> each.clientInfo().id == id).findAny();
+        return connections.keySet().stream()
+                .filter(each -> each.clientInfo().id == id && !each.clientInfo().isAway)
+                .findAny();
     }
 
     /// Refuses the updates that wait behind a script which has been running for too long. Later
@@ -250,6 +266,15 @@ public final class DoorContext implements ScriptContext {
 
     public ReplicaAccess replica() {
         return replica;
+    }
+
+    /// The group that this door takes part in.
+    public NearGroup near() {
+        return near;
+    }
+
+    public SharedSettings sharedSettings() {
+        return sharedSettings;
     }
 
     public Admin admin() {

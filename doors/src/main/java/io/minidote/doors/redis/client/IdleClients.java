@@ -29,7 +29,8 @@ public final class IdleClients {
             var now = System.nanoTime();
             for (var connection : connections) {
                 var clientInfo = connection.clientInfo();
-                if (!connection.listens()
+                if (!clientInfo.isAway
+                        && !connection.listens()
                         && !clientInfo.waits
                         && TimeUnit.NANOSECONDS.toSeconds(now - clientInfo.heardAt) > timeout) {
                     connection.close();

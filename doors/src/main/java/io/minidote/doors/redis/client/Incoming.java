@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.client;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.RequestDecoder;
@@ -99,6 +100,31 @@ public final class Incoming {
     /// Makes a request the next one again.
     public void putBack(Bytes[] words) {
         ahead.addFirst(words);
+    }
+
+    /// Whether [#takeAll] is possible: the words of a refused request are gone.
+    public boolean canBeTaken() {
+        return !decoder.isSkipping();
+    }
+
+    /// Removes all input, for another node. Decoded requests become bytes again.
+    public Bytes takeAll() {
+        var out = new ByteWriter(in.readableBytes() + 64);
+        ahead.forEach(words -> RequestDecoder.encode(words, words.length, words.length, out));
+        decoder.takeUnfinished(out);
+        out.writeRaw(in.nioBuffer(), in.readableBytes());
+        release();
+        return out.toBytes();
+    }
+
+    /// Adds the result of [#takeAll] before the bytes that have come since.
+    public void putFirst(Bytes earlier) {
+        var later = in;
+        in =
+                Unpooled.buffer(earlier.length() + later.readableBytes())
+                        .writeBytes(earlier.asBuffer())
+                        .writeBytes(later);
+        later.release();
     }
 
     /// The approximate memory of the requests.

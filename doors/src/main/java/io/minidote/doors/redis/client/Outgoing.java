@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.client;
 
+import io.minidote.base.Bytes;
 import io.minidote.budget.HeapFull;
 import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.command.Errors;
@@ -290,6 +291,16 @@ public final class Outgoing {
         }
         send(full);
         channel.flush();
+    }
+
+    /// Sends the output of a session at another node.
+    ///
+    /// @param taken runs when the client has taken it
+    public void relay(Bytes bytes, Runnable taken) {
+        door.counters().bytesOut.add(bytes.length());
+        var _ =
+                channel.writeAndFlush(Unpooled.wrappedBuffer(bytes.asBuffer()))
+                        .addListener(_ -> taken.run());
     }
 
     // --- replies that another thread writes

@@ -31,6 +31,24 @@ public final class ReplyMode {
         muteNext = false;
     }
 
+    /// Undoes [#next], because the current request will begin again.
+    public void again() {
+        muteNext = silent && !mute;
+    }
+
+    public boolean isMute() {
+        return mute;
+    }
+
+    public boolean skipsNext() {
+        return muteNext;
+    }
+
+    public void set(boolean isMute, boolean skipsNext) {
+        mute = isMute;
+        muteNext = skipsNext;
+    }
+
     /// The protocol version of the reply to the current request.
     public int protocol() {
         return silent ? RespWriter.SILENCE : clientInfo.protocol;

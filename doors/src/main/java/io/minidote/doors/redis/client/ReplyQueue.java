@@ -226,6 +226,12 @@ public final class ReplyQueue {
         return held.isPresent();
     }
 
+    /// Forgets the held request, which has not begun.
+    public void dropHeld() {
+        held = Optional.empty();
+        setPaused(false);
+    }
+
     /// Begins the held request if its condition is met.
     public void resume() {
         if (held.isPresent() && held.get().ready().getAsBoolean()) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -71,7 +72,11 @@ public interface Fact {
     ///
     /// @param mayBlock whether a request asks to wait
     /// @param limit its maximum wait; empty if it does not wait, or is invalid
-    record Waiting(Predicate<Request> mayBlock, Function<Request, Optional<Duration>> limit)
+    /// @param continued the words of a request that continues it after it has waited for some time
+    record Waiting(
+            Predicate<Request> mayBlock,
+            Function<Request, Optional<Duration>> limit,
+            BiFunction<Request, Duration, List<Bytes>> continued)
             implements Fact {}
 
     /// The requests of a writing command for which a view is enough, and their action.

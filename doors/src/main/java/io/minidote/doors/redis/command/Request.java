@@ -29,6 +29,7 @@ public final class Request {
     private @Nullable User permitted;
 
     private @Nullable Object decoded;
+    private Bytes @Nullable [] resolved;
 
     /// A request whose keys are not tracked.
     public Request(
@@ -105,6 +106,19 @@ public final class Request {
 
     public void keepDecoded(Object outcome) {
         decoded = outcome;
+    }
+
+    /// Notes the meaning of a word that stands for the state at the first attempt, such as `$`.
+    public void resolve(int index, Bytes meaning) {
+        if (resolved == null) {
+            resolved = words.clone();
+        }
+        resolved[index] = meaning;
+    }
+
+    /// The words with which another node continues the request.
+    public List<Bytes> resolved() {
+        return List.of(resolved == null ? words : resolved);
     }
 
     /// The connection that is told when what it reads changes; [#NOBODY] where none is.

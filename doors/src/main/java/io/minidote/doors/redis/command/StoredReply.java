@@ -57,6 +57,10 @@ public final class StoredReply {
         command.from(Math.min(2, command.size())).forEach(content::add);
     }
 
+    public RequestId id() {
+        return request;
+    }
+
     public Intent once(Intent intent) {
         return keeping(intent)
                 .once(

@@ -87,6 +87,15 @@ public enum Trait implements Fact {
     /// Its connection belongs to a tool such as `minidote backup`, which has to stay at its node.
     OF_TOOLS,
 
+    /// It is about the node that the client has connected to, so no primary runs it.
+    OF_NODE,
+
+    /// It is about channels or other clients, so the primary runs it, like a command about data.
+    OF_CLIENTS,
+
+    /// Later writes depend on it, so the primary runs it even after READONLY.
+    PREPARES_WRITES,
+
     /// It only reads, but CLIENT PAUSE WRITE holds it back. In Redis it may change its keys.
     PAUSES_WITH_WRITES,
 

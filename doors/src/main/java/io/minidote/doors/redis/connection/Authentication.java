@@ -206,11 +206,18 @@ public final class Authentication {
                 PATIENCE,
                 () -> {
                     if (replica.hasLoaded()) {
-                        await(barrier.pass(), _ -> then.run());
+                        await(barrier.pass().thenCompose(_ -> caughtUp()), _ -> then.run());
                     } else {
                         replyQueue.reply(Errors.loading(Users.NOT_LOADED));
                     }
                 });
+    }
+
+    /// The primary may just have changed the user.
+    private CompletableFuture<Boolean> caughtUp() {
+        var done = new CompletableFuture<Boolean>();
+        client.door().near().catchUp(() -> done.complete(true));
+        return done;
     }
 
     private <T> void await(CompletableFuture<T> result, Consumer<T> then) {

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.base.Bytes;
 import io.minidote.budget.Claim;
 import io.minidote.clock.HybridTime;
 import io.minidote.doors.heap.Charges;
@@ -106,6 +107,24 @@ public final class ClientTransaction {
         return multi.isPresent() && multi.get().has(test);
     }
 
+    /// The words of the queued commands.
+    List<List<Bytes>> queued() {
+        return multi.stream()
+                .flatMap(it -> it.requests().stream())
+                .map(request -> request.from(0))
+                .toList();
+    }
+
+    boolean isSpoilt() {
+        return multi.isPresent() && multi.get().spoilt();
+    }
+
+    /// Makes the next EXEC fail as after a change of a watched key.
+    void watchChanged() {
+        watched.addChanged(runners);
+        clientInfo.watching = 1;
+    }
+
     /// Ends all transactions and watches, as for a new connection.
     void reset() {
         end();
@@ -165,7 +184,7 @@ public final class ClientTransaction {
             return;
         }
         var call = watched.add(request, runners);
-        clientInfo.watching = watched.size();
+        clientInfo.watching = Math.max(clientInfo.watching, watched.size());
         if (call.isEmpty()) {
             replyQueue.reply(
                     Answer.error(

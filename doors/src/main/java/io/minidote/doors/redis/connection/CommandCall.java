@@ -9,6 +9,7 @@ import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.StoredReply;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.strong.Forwarded;
 import io.minidote.doors.redis.strong.Placement;
@@ -21,7 +22,9 @@ import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// One command that the writer runs: an update, or a read behind one.
 final class CommandCall extends WriterCall {
@@ -46,6 +49,18 @@ final class CommandCall extends WriterCall {
 
     Bytes[] words() {
         return request.from(0).toArray(Bytes[]::new);
+    }
+
+    /// The words of a request that continues this blocked one. With a request id they stay the
+    /// same, because they identify it.
+    Bytes[] continued(Duration waited, Optional<StoredReply> kept) {
+        var waiting = Objects.requireNonNull(route.waiting());
+        return kept.map(it ->
+                        Stream.concat(
+                                Stream.of(Bytes.of("MINIDOTE.ONCE"), it.id().bytes()),
+                                request.from(0).stream()))
+                .orElseGet(() -> waiting.continued().apply(request, waited).stream())
+                .toArray(Bytes[]::new);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.DoorContext;
+import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
@@ -19,6 +20,7 @@ import io.minidote.doors.users.User;
 import io.minidote.replica.RequestId;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Begins the requests of one client: finds the command of each, asks [RequestChecks], and runs its
 /// [Command.Action]. Runs on the connection's event loop.
@@ -32,6 +34,8 @@ public final class CommandDispatcher {
     private final ReplyQueue replyQueue;
     private final RequestChecks admission;
     private final ConnectionGate gate;
+    private final SessionMoves moves;
+    private final Incoming incoming;
     private final Reads reads;
     private final Updates updates;
     private final ClientTransaction transaction;
@@ -43,11 +47,19 @@ public final class CommandDispatcher {
     /// The requests of this run. An atomic addition for each would take a tenth of its time.
     private int uncounted;
 
+    /// The request that waits before it has passed its checks.
+    private @Nullable Request unchecked;
+
+    /// Whether CLIENT CACHING preceded the latest request.
+    private boolean choseCaching;
+
     CommandDispatcher(
             Client client,
             ReplyQueue replyQueue,
             RequestChecks admission,
             ConnectionGate gate,
+            SessionMoves moves,
+            Incoming incoming,
             Reads reads,
             Updates updates,
             ClientTransaction transaction,
@@ -57,6 +69,8 @@ public final class CommandDispatcher {
         this.replyQueue = replyQueue;
         this.admission = admission;
         this.gate = gate;
+        this.moves = moves;
+        this.incoming = incoming;
         this.reads = reads;
         this.updates = updates;
         this.transaction = transaction;
@@ -76,6 +90,7 @@ public final class CommandDispatcher {
         }
         client.clientInfo().began(route.name());
         gate.began(route.command());
+        choseCaching = tracking.hasChosen();
         tracking.began(route.command(), transaction.isQueueing());
         if (admission.isClear(route, request)) {
             carryOut(route, request);
@@ -129,6 +144,7 @@ public final class CommandDispatcher {
 
     private void check(RedisRoute route, Request request) {
         var command = route.command();
+        unchecked = request;
         if (gate.holds(command)) {
             gate.await(route, () -> check(route, request));
             return;
@@ -138,20 +154,59 @@ public final class CommandDispatcher {
                     () -> !admission.awaitsLogin(command, request), () -> check(route, request));
             return;
         }
+        unchecked = null;
+        if (moves.mayTravel() && diverts(route, request)) {
+            return;
+        }
         var rejected = admission.rejection(command, request);
         if (rejected.isPresent()) {
             door.commandStats().rejected(command);
             reject(command, rejected.get());
             return;
         }
+        // The start of the node may have ended since the session was asked.
+        if (command.usesData() && diverts(route, request)) {
+            return;
+        }
         var pause = admission.pause(command, request);
         if (pause.isPresent()) {
+            unchecked = request;
             replyQueue.pause(pause.get(), () -> check(route, request));
         } else if (route.awaitsDecoding(request) && !transaction.isQueueing()) {
             replyQueue.holdForDecoding(route, request, () -> check(route, request));
         } else {
             carryOut(route, request);
         }
+    }
+
+    private boolean diverts(RedisRoute route, Request request) {
+        var diverts = moves.diverts(route, () -> admission.changesData(route.command(), request));
+        if (diverts) {
+            putBack(request);
+        }
+        return diverts;
+    }
+
+    /// Whether a request waits that has yet to pass its checks.
+    boolean holdsUnchecked() {
+        return unchecked != null && replyQueue.isHolding();
+    }
+
+    /// Makes such a request the next one again, for another node.
+    void withdrawUnchecked() {
+        var request = unchecked;
+        if (request != null && replyQueue.isHolding()) {
+            unchecked = null;
+            replyQueue.dropHeld();
+            putBack(request);
+        }
+    }
+
+    private void putBack(Request request) {
+        incoming.putBack(request.from(0).toArray(Bytes[]::new));
+        client.replyMode().again();
+        tracking.choose(choseCaching);
+        door.counters().commands.add(-1);
     }
 
     /// Replies with an error. A rejected EXEC ends its transaction.

@@ -17,6 +17,8 @@ import io.minidote.doors.redis.protocol.RequestDecoder;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions;
+import io.minidote.doors.redis.relay.HostChannel;
+import io.minidote.doors.redis.relay.MovingSession;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -24,7 +26,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +40,7 @@ import org.slf4j.LoggerFactory;
 /// requests, and [CommandDispatcher] begins them. [Updates] passes them to the writer, with the
 /// clock of [ClientSession]. [ReplyQueue] keeps the order of the replies, and [Outgoing] writes
 /// them. [ClientTransaction] handles MULTI, [BlockingRequests] handles WAIT and its like.
+/// [SessionMoves] takes the session to the primary of near hubs.
 ///
 /// All of them run on the connection's event loop. Another thread may only hand over a reply and
 /// wake the connection.
@@ -69,6 +75,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     private final Tracking tracking;
     private final CommandDispatcher dispatcher;
     private final ConnectionGate gate;
+    private final SessionMoves moves;
     private final Login login;
     private final Authentication authentication;
 
@@ -107,9 +114,27 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         objectWatch = new ObjectWatch(client, replyQueue, session);
         gate = new ConnectionGate(client, incoming, replyQueue);
         authentication = new Authentication(client, replyQueue, updates, gate);
+        var parts =
+                new SessionParts(
+                        client,
+                        session,
+                        transaction,
+                        subscriptions,
+                        tracking,
+                        objectWatch,
+                        this::monitor);
+        moves =
+                new SessionMoves(
+                        client,
+                        incoming,
+                        replyQueue,
+                        updates,
+                        parts,
+                        () -> dispatcher().withdrawUnchecked(),
+                        channel instanceof HostChannel host ? host : null);
         var admission =
                 new RequestChecks(
-                        client, replyQueue, gate, session, transaction, this::isSubscriber);
+                        client, replyQueue, gate, session, transaction, moves, this::isSubscriber);
         var reads = new Reads(client, incoming, replyQueue, session, updates, runners);
         dispatcher =
                 new CommandDispatcher(
@@ -117,6 +142,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                         replyQueue,
                         admission,
                         gate,
+                        moves,
+                        incoming,
                         reads,
                         updates,
                         transaction,
@@ -203,7 +230,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     @Override
     public boolean hasLeft() {
-        return client.hasLeft();
+        return client.hasLeft() || clientInfo.isAway;
     }
 
     @Override
@@ -241,7 +268,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     @Override
     public void releaseListener() {
-        if (listens() || tracking.target() >= 0) {
+        if (!clientInfo.isAway && (listens() || tracking.target() >= 0)) {
             close();
         }
     }
@@ -294,6 +321,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         outgoing.leave();
         unfinished.leave();
         client.leave();
+        moves.end();
         exports.end();
         updates.leave();
         replyQueue.end();
@@ -318,6 +346,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         outgoing.beginRound();
         if (client.isClosing()) {
             more.release();
+        } else if (moves.forward(more)) {
+            chooseReading();
         } else {
             incoming.add(more);
             read();
@@ -342,6 +372,10 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             client.endInput();
             if (outgoing.hasEnded()) {
                 close();
+                return;
+            }
+            if (moves.isElsewhere()) {
+                moves.endInput();
                 return;
             }
             if (blockingRequests.areOpen() && incoming.isEmpty()) {
@@ -406,6 +440,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     private void beginEach() {
         while (hasInput()
+                && moves.isHere()
                 && !client.isClosing()
                 && replyQueue.isOpen()
                 && !replyQueue.isFull()
@@ -451,7 +486,10 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         if (!channel.isActive()) {
             return;
         }
-        if (gate.isHandedBack() && !client.isClosing() && isBetweenRequests()) {
+        moves.step();
+        if (gate.isHandedBack() && moves.isElsewhere()) {
+            moves.finish();
+        } else if (gate.isHandedBack() && !client.isClosing() && isBetweenRequests()) {
             client.endWhileClientSends();
             var _ = updates.unblock(new Answer.Silence());
         }
@@ -488,13 +526,12 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     private void chooseReading() {
-        var hasRoom = !replyQueue.isFull() && outgoing.hasRoom();
-        var hasTurn = inputTurn.mayRead(hasRoom && replyQueue.isOpen() && !client.isClosing());
+        var hasRoom = !replyQueue.isFull() && outgoing.hasRoom() && moves.hasRoom();
+        var isOpen = replyQueue.isOpen() && moves.isHere();
+        var hasTurn = inputTurn.mayRead(hasRoom && isOpen && !client.isClosing());
         var wanted =
                 client.isClosing()
-                        || hasRoom
-                                && hasTurn
-                                && (replyQueue.isOpen() || incoming.undecoded() < READ_AHEAD);
+                        || hasRoom && hasTurn && (isOpen || incoming.undecoded() < READ_AHEAD);
         if (channel.config().isAutoRead() != wanted) {
             channel.config().setAutoRead(wanted);
         }
@@ -521,7 +558,9 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             close();
             return;
         }
-        if (replyQueue.isHolding() || !isSettled()) {
+        if (moves.isElsewhere()) {
+            moves.finish();
+        } else if (replyQueue.isHolding() || !isSettled() || !moves.isHere()) {
             client.endWhileClientSends();
         } else {
             client.endAfterThis();
@@ -555,6 +594,46 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     public void dropUntaken() {
         if (replyQueue.isEmpty() || outgoing.untaken() > 0) {
             replyQueue.abandon();
+        }
+    }
+
+    // --- near hubs
+
+    /// Continues a session of another node. It must precede all events of the channel.
+    public void enter(MovingSession moved) {
+        moves.enter(moved);
+    }
+
+    /// See [SessionMoves#hasGathered].
+    public boolean hasGathered() {
+        return moves.hasGathered();
+    }
+
+    /// Whether the replica has all writes of this client, if no further request passes its checks.
+    public boolean beginsNoWrite() {
+        return clientInfo.staysAtHome
+                || (!replyQueue.isHolding() || dispatcher.holdsUnchecked())
+                        && (!updates.isBlocked() || moves.runsReads());
+    }
+
+    /// Brings the session home, so that [#clientInfo] is up to date. From any thread.
+    public CompletableFuture<Boolean> recall(Duration limit) {
+        var isHome =
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
+        if (clientInfo.isAway) {
+            thread().execute(() -> recall(isHome));
+        } else {
+            isHome.complete(true);
+        }
+        return isHome;
+    }
+
+    private void recall(CompletableFuture<Boolean> isHome) {
+        if (moves.recall()) {
+            isHome.complete(true);
+        } else if (!isHome.isDone()) {
+            var _ = client.later(Duration.ofMillis(1), () -> recall(isHome));
         }
     }
 

@@ -39,6 +39,7 @@ final class ConnectionGate {
     void began(Command command) {
         if (command.has(Trait.OF_TOOLS)) {
             client.clientInfo().isTool = true;
+            client.clientInfo().staysAtHome |= !command.has(Trait.OF_NODE);
         }
     }
 

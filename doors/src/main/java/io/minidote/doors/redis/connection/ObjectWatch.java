@@ -219,6 +219,11 @@ public final class ObjectWatch {
                 : Optional.empty();
     }
 
+    /// Tells the client that the watch ends, because its session moves to another node.
+    void interrupt() {
+        told.ifPresent(here -> here.ended(new Response.Stopped("the primary has changed")));
+    }
+
     /// Ends the watch.
     public void end() {
         told.ifPresent(here -> {

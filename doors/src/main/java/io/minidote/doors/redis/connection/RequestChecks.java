@@ -46,11 +46,15 @@ final class RequestChecks {
     private final ConnectionGate gate;
     private final ClientSession session;
     private final ClientTransaction transaction;
+    private final SessionMoves moves;
     private final BooleanSupplier isSubscriber;
     private final DoorContext door;
     private final Login login;
 
     private boolean isChecked;
+
+    /// Whether only reads may begin here, and the primary runs all other commands.
+    private boolean runsOnlyReads;
 
     /// The client's user if only its rights can keep an ordinary command from beginning.
     private Optional<User> cleared = Optional.empty();
@@ -61,7 +65,9 @@ final class RequestChecks {
             ConnectionGate gate,
             ClientSession session,
             ClientTransaction transaction,
+            SessionMoves moves,
             BooleanSupplier isSubscriber) {
+        this.moves = moves;
         this.client = client;
         this.replyQueue = replyQueue;
         this.gate = gate;
@@ -89,7 +95,9 @@ final class RequestChecks {
         if (!isChecked) {
             check();
         }
-        if (cleared.isEmpty() || RequestSlots.redirection(route.command(), request).isPresent()) {
+        if (cleared.isEmpty()
+                || runsOnlyReads && !route.isRead()
+                || RequestSlots.redirection(route.command(), request).isPresent()) {
             return false;
         }
         var user = cleared.get();
@@ -102,8 +110,10 @@ final class RequestChecks {
     }
 
     private void check() {
+        runsOnlyReads = !moves.runsAll();
         var isFree =
-                !isSubscriber.getAsBoolean()
+                (!runsOnlyReads || moves.runsReads())
+                        && !isSubscriber.getAsBoolean()
                         && login.hasEntered()
                         && !login.isProvisional()
                         && door.replica().serving() instanceof ReplicaAccess.Serving.Yes
@@ -245,7 +255,7 @@ final class RequestChecks {
     }
 
     /// The writer also runs scripts that only read.
-    private boolean changesData(Command command, Request request) {
+    boolean changesData(Command command, Request request) {
         if (command.has(Trait.RUNS_TRANSACTION)) {
             return transaction.hasQueued(this::changesData);
         }

@@ -231,6 +231,23 @@ public final class Tracking implements Invalidations.Cache {
         return result.answer();
     }
 
+    /// The words of a CLIENT TRACKING that gives the present mode; none without tracking.
+    List<Bytes> request() {
+        return choice.mode().map(TrackingChoice.Mode::request).orElse(List.of());
+    }
+
+    /// Continues the tracking of a session that comes from another node. Its reads are unknown
+    /// here, so all keys are invalidated.
+    ///
+    /// @return false if the connection that gets the invalidations is not here
+    boolean resume(Request request) {
+        var isResumed = choose(request) == Answer.OK;
+        if (isResumed) {
+            tell(Invalidations.EVERYTHING);
+        }
+        return isResumed;
+    }
+
     /// CLIENT CACHING.
     public Answer chooseNext(Request request) {
         var result = choice.cache(request);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The settings of a client from CLIENT TRACKING and CLIENT CACHING. They are a value, so that a
 /// transaction can calculate the later ones before it runs.
@@ -31,6 +32,21 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
             boolean ignoresOwn,
             Optional<Connected> target,
             List<Bytes> prefixes) {
+
+        List<Bytes> request() {
+            var words = new ArrayList<>(List.of("CLIENT", "TRACKING", "ON"));
+            add(words, broadcasts, "BCAST");
+            add(words, optIn, "OPTIN");
+            add(words, optOut, "OPTOUT");
+            add(words, ignoresOwn, "NOLOOP");
+            target.ifPresent(
+                    to -> words.addAll(List.of("REDIRECT", Long.toString(to.clientInfo().id))));
+            return Stream.concat(
+                            words.stream().map(Bytes::of),
+                            prefixes.stream()
+                                    .flatMap(prefix -> Stream.of(Bytes.of("PREFIX"), prefix)))
+                    .toList();
+        }
 
         boolean hearsOf(Bytes key) {
             for (var i = 0; broadcasts && i < prefixes.size(); i++) {

@@ -53,6 +53,11 @@ public final class Updates {
     /// Its reply if no element arrives.
     private Answer withoutElement = Answer.NO_ARRAY;
 
+    /// Whether that command changes data, and whether it is put back if it gets no element.
+    private boolean isBlockedWrite;
+
+    private boolean isWithdrawn;
+
     private boolean wakesLater;
 
     /// Null while no key is strong.
@@ -294,11 +299,20 @@ public final class Updates {
             return;
         }
         withoutElement = Answer.NO_ARRAY;
+        isBlockedWrite = call.isWrite();
+        isWithdrawn = false;
+        var began = client.roundBegan();
         var waiting =
                 waiting(response -> {
                     var answer = replyQueue.liftBarrier(answer(call, response, kept));
                     if (response instanceof Response.Stopped) {
                         return client.endWithoutReply();
+                    }
+                    if (answer == Answer.NO_ARRAY && isWithdrawn) {
+                        incoming.putBack(
+                                call.continued(Duration.ofNanos(System.nanoTime() - began), kept));
+                        client.replyMode().again();
+                        return new Answer.Silence();
                     }
                     return answer == Answer.NO_ARRAY ? withoutElement : answer;
                 });
@@ -342,8 +356,28 @@ public final class Updates {
     boolean unblock(Answer answer) {
         giveUp.ifPresent(end -> {
             withoutElement = answer;
+            isWithdrawn = false;
             end.run();
         });
+        return giveUp.isPresent();
+    }
+
+    /// Ends the wait of a blocked command without a reply, and makes it the next request again.
+    /// Another node has to run it. If it has just got its element, it is answered.
+    ///
+    /// @param onlyWrites whether a command that only reads stays
+    void withdrawBlocked(boolean onlyWrites) {
+        if (giveUp.isPresent()
+                && !isWithdrawn
+                && withoutElement == Answer.NO_ARRAY
+                && (isBlockedWrite || !onlyWrites)) {
+            isWithdrawn = true;
+            giveUp.get().run();
+            client.replica().flush();
+        }
+    }
+
+    boolean isBlocked() {
         return giveUp.isPresent();
     }
 

@@ -52,6 +52,11 @@ final class WatchedKeys {
         return Optional.of(calls.getLast());
     }
 
+    /// Adds a call that never runs, and so counts as touched.
+    void addChanged(CommandRunner.Each runners) {
+        calls.add(new WatchCall(runners, Bytes.EMPTY, List.of(), 0));
+    }
+
     /// Removes all keys, and returns their calls.
     List<WatchCall> take() {
         if (calls.isEmpty()) {

@@ -27,7 +27,8 @@ public final class WriteSwitch {
                             "After OFF, this node refuses writes until ON, also after a restart. Redis clients get `READONLY`. "
                                     + "OFF takes effect behind all accepted writes.",
                             ConnectionStep.of(WriteSwitch::set).withData(),
-                            Trait.OF_TOOLS);
+                            Trait.OF_TOOLS,
+                            Trait.OF_NODE);
 
     /// Accepted writes that take longer are refused like later ones.
     private static final Duration PATIENCE = Duration.ofSeconds(10);

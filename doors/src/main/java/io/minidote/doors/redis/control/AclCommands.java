@@ -93,7 +93,8 @@ public final class AclCommands {
                             "acl|log [count|RESET]",
                             Manner.MANAGES_USERS,
                             "Lists what users were denied lately at this replica, and failed logins.",
-                            AclCommands::log),
+                            AclCommands::log,
+                            Trait.OF_CLIENTS),
                     SERVER.talk(
                             "acl|save",
                             Manner.MANAGES_USERS,

@@ -34,7 +34,8 @@ public final class ClientCommands {
                     CLIENT.talk(
                             "client|id",
                             "Returns the id of this connection.",
-                            (connection, _) -> Answer.number(connection.clientInfo().id)),
+                            (connection, _) -> Answer.number(connection.clientInfo().id),
+                            Trait.OF_CLIENTS),
                     CLIENT.talk(
                             "client|info",
                             "Describes this connection.",
@@ -43,7 +44,8 @@ public final class ClientCommands {
                             "client|list [TYPE NORMAL|MASTER|REPLICA|PUBSUB] [ID client-id …]",
                             "Describes all connections.",
                             ClientCommands::list,
-                            Fact.categories("admin")),
+                            Fact.categories("admin"),
+                            Trait.OF_CLIENTS),
                     CLIENT.talk(
                             "client|getname",
                             "Returns the name of this connection.",
@@ -64,14 +66,16 @@ public final class ClientCommands {
                             Manner.ADMINISTERS,
                             "Closes connections and returns their number.",
                             ClientCommands::kill,
-                            Trait.FOR_KNOWN_USERS),
+                            Trait.FOR_KNOWN_USERS,
+                            Trait.OF_CLIENTS),
                     CLIENT.flow(
                             "client|pause milliseconds [WRITE|ALL]",
                             Manner.ADMINISTERS,
                             "Pauses all clients, or those that write, for some time.",
                             ConnectionStep.alone(ClientCommands::pause)
                                     .queued(ClientCommands::pause),
-                            Trait.FOR_KNOWN_USERS),
+                            Trait.FOR_KNOWN_USERS,
+                            Trait.OF_CLIENTS),
                     CLIENT.talk(
                             "client|unpause",
                             Manner.ADMINISTERS,
@@ -81,7 +85,8 @@ public final class ClientCommands {
                                 connection.door().connections().forEach(Connected::wake);
                                 return Answer.OK;
                             },
-                            Trait.ENDS_PAUSE),
+                            Trait.ENDS_PAUSE,
+                            Trait.OF_CLIENTS),
                     CLIENT.flow(
                             "client|reply ON|OFF|SKIP",
                             Manner.ORDERS,
@@ -93,7 +98,8 @@ public final class ClientCommands {
                             Manner.ADMINISTERS,
                             "Ends the wait of a blocked client, as after its timeout.",
                             ConnectionStep.waiting(BlockingRequests::unblock),
-                            Trait.FOR_KNOWN_USERS),
+                            Trait.FOR_KNOWN_USERS,
+                            Trait.OF_CLIENTS),
                     CLIENT.talk(
                             "client|no-evict ON|OFF",
                             "Accepted without effect: clients are not evicted.",
@@ -110,7 +116,8 @@ public final class ClientCommands {
                                     + "with BCAST of all keys with a prefix; also for changes at other "
                                     + "replicas.",
                             (connection, request) -> connection.tracking().choose(request),
-                            Trait.CHOOSES_TRACKING),
+                            Trait.CHOOSES_TRACKING,
+                            Trait.OF_CLIENTS),
                     CLIENT.talk(
                             "client|caching YES|NO",
                             "Chooses whether the next command's keys are tracked, after OPTIN or "

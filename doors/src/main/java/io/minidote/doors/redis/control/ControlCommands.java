@@ -70,7 +70,8 @@ public final class ControlCommands {
                                     + "concurrent ones elsewhere do not",
                             ConnectionStep.inTransaction(ClientTransaction::watch)
                                     .anywhere()
-                                    .withData()),
+                                    .withData(),
+                            Trait.PREPARES_WRITES),
                     TRANSACTIONS.talk(
                             "unwatch",
                             Manner.ORDERS,
@@ -127,7 +128,8 @@ public final class ControlCommands {
                             "Begins an interactive transaction: until MINIDOTE.COMMIT all data "
                                     + "commands are answered at once, from one view and the transaction's own "
                                     + "changes. The view covers the clock, if one is given.",
-                            ConnectionStep.inTransaction(ClientTransaction::open).withData()),
+                            ConnectionStep.inTransaction(ClientTransaction::open).withData(),
+                            Trait.PREPARES_WRITES),
                     MINIDOTE.flow(
                             "minidote.commit [UNCHANGED]",
                             Manner.ADDS,
@@ -200,7 +202,8 @@ public final class ControlCommands {
                                     request.size() > 1
                                             && LoginBarrier.allowsProvisionally(
                                                     request.word(1).text())),
-                            Trait.OF_TOOLS));
+                            Trait.OF_TOOLS,
+                            Trait.OF_NODE));
 
     public static final Command EXPORT =
             MINIDOTE.talk(

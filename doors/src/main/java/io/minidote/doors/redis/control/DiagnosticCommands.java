@@ -53,38 +53,45 @@ public final class DiagnosticCommands {
                             "Returns the latest commands slower than slowlog-log-slower-than, "
                                     + "without their wait for the disk.",
                             DiagnosticCommands::slow,
-                            Fact.OtherKeys.ALL),
+                            Fact.OtherKeys.ALL,
+                            Trait.OF_CLIENTS),
                     admin(
                             "slowlog|len",
                             "Returns the number of entries, at most slowlog-max-len.",
                             (connection, _) ->
-                                    Answer.number(connection.door().commandStats().slow().size())),
+                                    Answer.number(connection.door().commandStats().slow().size()),
+                            Trait.OF_CLIENTS),
                     admin(
                             "slowlog|reset",
                             "Deletes the entries.",
                             (connection, _) -> {
                                 connection.door().commandStats().slow().clear();
                                 return Answer.OK;
-                            }),
+                            },
+                            Trait.OF_CLIENTS),
                     SERVER.help("slowlog"),
                     SERVER.container("latency", "Shows the latency of commands."),
                     admin(
                             "latency|latest",
                             "Returns the latest event above latency-monitor-threshold, and the "
                                     + "longest.",
-                            (connection, _) -> latest(connection.door().commandStats().latency())),
+                            (connection, _) -> latest(connection.door().commandStats().latency()),
+                            Trait.OF_CLIENTS),
                     admin(
                             "latency|history event",
                             "Returns the latest events of a kind: command, or fast-command.",
-                            DiagnosticCommands::history),
+                            DiagnosticCommands::history,
+                            Trait.OF_CLIENTS),
                     admin(
                             "latency|reset [event …]",
                             "Deletes the entries.",
-                            DiagnosticCommands::resetLatency),
+                            DiagnosticCommands::resetLatency,
+                            Trait.OF_CLIENTS),
                     admin(
                             "latency|histogram [command …]",
                             "Returns a histogram of each command's duration in microseconds.",
-                            DiagnosticCommands::histogram),
+                            DiagnosticCommands::histogram,
+                            Trait.OF_CLIENTS),
                     refused("latency|doctor", Manner.ADMINISTERS, NO_DRAWING),
                     refused("latency|graph event", Manner.ADMINISTERS, NO_DRAWING),
                     SERVER.help("latency"),
@@ -100,12 +107,14 @@ public final class DiagnosticCommands {
                             "memory|stats",
                             Manner.LOOKS_INSIDE,
                             "Returns the memory of the server, its data and its clients, in bytes.",
-                            (connection, _) -> memory(connection.door())),
+                            (connection, _) -> memory(connection.door()),
+                            Trait.OF_NODE),
                     SERVER.talk(
                             "memory|doctor",
                             Manner.LOOKS_INSIDE,
                             "Reports the used part of memory.max.",
-                            (connection, _) -> new Answer.Text(doctor(connection.door()))),
+                            (connection, _) -> new Answer.Text(doctor(connection.door())),
+                            Trait.OF_NODE),
                     refused("memory|purge", Manner.LOOKS_INSIDE, BY_ITSELF),
                     refused("memory|malloc-stats", Manner.LOOKS_INSIDE, BY_ITSELF),
                     SERVER.help("memory"),
@@ -121,7 +130,8 @@ public final class DiagnosticCommands {
                             "Returns the clock, its stable part, and a digest of each bucket, as"
                                     + " MINIDOTE.ADMIN digest does. Replicas with equal clocks and equal"
                                     + " stable parts have equal digests.",
-                            ConnectionStep.waiting((waits, _) -> waits.digest()).withData()),
+                            ConnectionStep.waiting((waits, _) -> waits.digest()).withData(),
+                            Trait.OF_NODE),
                     SERVER.read(
                             "debug|object key",
                             Manner.READS,
@@ -138,7 +148,8 @@ public final class DiagnosticCommands {
                                         connection.clientInfo().id,
                                         Errors.shortened(request.word(2)));
                                 return Answer.OK;
-                            }),
+                            },
+                            Trait.OF_NODE),
                     admin(
                             "debug|set-active-expire 0|1",
                             "Refused except for 1: expired keys are always removed.",
@@ -289,8 +300,9 @@ public final class DiagnosticCommands {
         return Answer.number(connection.door().commandStats().latency().reset(events));
     }
 
-    private static Command admin(String usage, String summary, ConnectionGroup.Talking talking) {
-        return SERVER.talk(usage, Manner.ADMINISTERS, summary, talking);
+    private static Command admin(
+            String usage, String summary, ConnectionGroup.Talking talking, Fact... facts) {
+        return SERVER.talk(usage, Manner.ADMINISTERS, summary, talking, facts);
     }
 
     private static Command refused(String usage, Manner manner, String why) {

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 /// The commands with which clients tell each other something that is not kept.
 public final class PubSubCommands {
 
-    private static final ConnectionGroup PUBSUB = new ConnectionGroup("pubsub");
+    private static final ConnectionGroup PUBSUB = new ConnectionGroup("pubsub", Trait.OF_CLIENTS);
 
     private static final Fact PUBLISHED =
             new Fact.Channels(words -> List.of(new ChannelUse(words.get(1), false)));

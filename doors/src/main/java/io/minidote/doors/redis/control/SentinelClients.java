@@ -77,8 +77,8 @@ public final class SentinelClients {
         if (leave && !haveLeft) {
             door.nodeInfo().substitute().ifPresent(this::announce);
             var isAnyHost = hosts.size() >= MOST_HOSTS || door.nodeInfo().hasReferredClients();
-            door.connections().stream()
-                    .filter(each -> !each.clientInfo().isTool)
+            door.allConnections().stream()
+                    .filter(each -> !each.clientInfo().isTool && !each.clientInfo().isHosted)
                     .filter(each -> isAnyHost || hosts.contains(each.clientInfo().remoteHost()))
                     .forEach(each -> close(each, loops));
         }

@@ -20,9 +20,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The commands about the server: how it is, how it is set, and what it is to do.
 public final class ServerCommands {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServerCommands.class);
 
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
     private static final ConnectionGroup GENERIC =
@@ -38,21 +42,24 @@ public final class ServerCommands {
                             "info [section …]",
                             "Returns the state of the server.",
                             ServerCommands::info,
-                            Fact.categories("dangerous", "slow")),
+                            Fact.categories("dangerous", "slow"),
+                            Trait.OF_NODE),
                     CONFIG.container("config", "Manages settings."),
                     CONFIG.talk(
                             "config|get pattern …",
                             Manner.ADMINISTERS,
                             "Returns settings.",
                             ServerCommands::get,
-                            Trait.FOR_PROVISIONAL_LOGINS),
+                            Trait.FOR_PROVISIONAL_LOGINS,
+                            Trait.OF_NODE),
                     CONFIG.talk(
                             "config|set parameter value [parameter value …]",
                             Manner.ADMINISTERS,
                             "Changes one of these until the server stops: %s."
                                     .formatted(String.join(", ", Tunable.names())),
                             ServerCommands::set,
-                            Trait.FOR_KNOWN_USERS),
+                            Trait.FOR_KNOWN_USERS,
+                            Trait.OF_CLIENTS),
                     CONFIG.talk(
                             "config|resetstat",
                             Manner.ADMINISTERS,
@@ -61,7 +68,8 @@ public final class ServerCommands {
                                 connection.door().counters().reset();
                                 connection.door().commandStats().reset();
                                 return Answer.OK;
-                            }),
+                            },
+                            Trait.OF_NODE),
                     CONFIG.talk(
                             "config|rewrite",
                             Manner.ADMINISTERS,
@@ -79,35 +87,41 @@ public final class ServerCommands {
                             "Returns the time of the newest snapshot, or of the start if there is "
                                     + "none since.",
                             (connection, _) -> Answer.number(lastSave(connection.door())),
-                            Fact.categories("admin")),
+                            Fact.categories("admin"),
+                            Trait.OF_NODE),
                     SERVER.flow(
                             "bgsave [SCHEDULE]",
                             Manner.SAVES,
                             "Writes a snapshot. Acknowledged writes are on disk without it.",
-                            saving("Background saving started")),
+                            saving("Background saving started"),
+                            Trait.OF_NODE),
                     SERVER.flow(
                             "save",
                             Manner.SAVES,
                             "Writes a snapshot, and answers when it is on disk; other clients are served meanwhile.",
-                            ConnectionStep.waiting((waits, _) -> waits.saveAndWait()).withData()),
+                            ConnectionStep.waiting((waits, _) -> waits.saveAndWait()).withData(),
+                            Trait.OF_NODE),
                     SERVER.flow(
                             "bgrewriteaof",
                             Manner.SAVES,
                             "The same as BGSAVE: the snapshot replaces the older part of the log.",
-                            saving("Background append only file rewriting started")),
+                            saving("Background append only file rewriting started"),
+                            Trait.OF_NODE),
                     SERVER.flow(
                             "shutdown [NOSAVE|SAVE] [NOW] [FORCE]",
                             Manner.ADMINISTERS,
                             "Stops the server, like SIGTERM: it finishes requests and writes a "
                                     + "snapshot.",
                             ConnectionStep.waiting(BlockingRequests::shutDown),
-                            Trait.FOR_STORED_USERS),
+                            Trait.FOR_STORED_USERS,
+                            Trait.OF_NODE),
                     SERVER.talk(
                             "role",
                             "Returns master and the number of this replica's updates; slave if it "
                                     + "refuses writes and another member takes them.",
                             (connection, _) -> ReplicationRole.answer(connection.door()),
-                            Fact.categories("admin")),
+                            Fact.categories("admin"),
+                            Trait.OF_NODE),
                     SERVER.talk(
                             "monitor",
                             Manner.ADMINISTERS,
@@ -118,12 +132,14 @@ public final class ServerCommands {
                                 return Answer.OK;
                             },
                             Fact.OtherKeys.ALL,
-                            Trait.FOR_PROVISIONAL_LOGINS),
+                            Trait.FOR_PROVISIONAL_LOGINS,
+                            Trait.OF_CLIENTS),
                     SERVER.talk(
                             "lolwut [VERSION version]",
                             Manner.READS_AT_ONCE,
                             "Returns the version.",
-                            ServerCommands::version),
+                            ServerCommands::version,
+                            Trait.OF_NODE),
                     GENERIC.flow(
                             "wait numreplicas milliseconds",
                             Manner.AWAITS,
@@ -208,7 +224,29 @@ public final class ServerCommands {
         }
         changes.forEach((tunable, value) -> tunable.set().accept(connection.door(), value));
         hints.forEach(connection.door().hints()::set);
+        var all = new TreeMap<>(hints);
+        changes.forEach((tunable, value) -> all.put(tunable.name(), value));
+        connection.door().sharedSettings().spread(all);
         return Answer.OK;
+    }
+
+    /// Takes a value that a client has set at the primary.
+    public static void adopt(DoorContext door, String name, String value) {
+        door.sharedSettings().keep(Map.of(name, value));
+        if (Hints.has(name)) {
+            door.hints().set(name, value);
+        }
+        Tunable.named(name)
+                .ifPresent(tunable ->
+                        tunable.wrong()
+                                .apply(door, value)
+                                .ifPresentOrElse(
+                                        why ->
+                                                LOG.warn(
+                                                        "CONFIG SET {} of the primary does not apply here: {}",
+                                                        name,
+                                                        why),
+                                        () -> tunable.set().accept(door, value)));
     }
 
     private static Answer notSet(String name, String why) {

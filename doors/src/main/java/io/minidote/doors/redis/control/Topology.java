@@ -10,6 +10,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.data.ClusterScan;
@@ -30,7 +31,7 @@ public final class Topology {
     private static final ConnectionGroup CLUSTER = new ConnectionGroup("cluster");
 
     /// In this group, because Redis has it only in a mode of its own.
-    private static final ConnectionGroup SENTINEL = new ConnectionGroup("sentinel");
+    private static final ConnectionGroup SENTINEL = new ConnectionGroup("sentinel", Trait.OF_NODE);
 
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
 
@@ -119,9 +120,17 @@ public final class Topology {
                                             : DISABLED,
                             Fact.categories("keyspace"),
                             new Fact.Slot(ClusterScan::slot)),
-                    slotMode("readonly", Manner.TALKS),
-                    slotMode("readwrite", Manner.TALKS),
-                    slotMode("asking", Manner.ANSWERS),
+                    readMode(
+                            "readonly",
+                            "Lets this connection read at its own node until it writes, instead of at the primary of near hubs. Its reads may lag.",
+                            true),
+                    readMode("readwrite", "Ends READONLY.", false),
+                    CLUSTER.talk(
+                            "asking",
+                            Manner.ANSWERS,
+                            "OK with shards or cluster-enabled, and without effect.",
+                            (connection, _) -> isCluster(connection) ? Answer.OK : DISABLED,
+                            Fact.categories("connection")),
                     SENTINEL.talk(
                             "sentinel subcommand [argument …]",
                             Manner.CONTAINS,
@@ -141,12 +150,20 @@ public final class Topology {
 
     private Topology() {}
 
-    private static Command slotMode(String name, Manner manner) {
+    /// A lone node refuses it, as Redis does.
+    private static Command readMode(String name, String summary, boolean readsAtHome) {
         return CLUSTER.talk(
                 name,
-                manner,
-                "OK with shards or cluster-enabled, and without effect.",
-                (connection, _) -> isCluster(connection) ? Answer.OK : DISABLED,
+                summary,
+                (connection, _) -> {
+                    var door = connection.door();
+                    if (!isCluster(connection)
+                            && door.replica().view().membership().members().size() < 2) {
+                        return DISABLED;
+                    }
+                    connection.clientInfo().readsAtHome = readsAtHome;
+                    return Answer.OK;
+                },
                 Fact.categories("connection"));
     }
 
@@ -206,7 +223,11 @@ public final class Topology {
 
     private static Command ofMasters(
             String usage, String summary, Function<Masters, Answer> answer) {
-        return subcommand(usage, summary, (connection, _) -> answer.apply(masters(connection)));
+        return subcommand(
+                usage,
+                summary,
+                (connection, _) -> answer.apply(masters(connection)),
+                Trait.OF_NODE);
     }
 
     private static Command refusal(String usage, Fact... facts) {

@@ -9,7 +9,9 @@ import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -25,10 +27,17 @@ public final class Blocking {
 
     /// The first or last argument is the timeout, in seconds.
     public static final Fact FIRST =
-            new Fact.Waiting(_ -> true, request -> limit(request.word(1), 1_000));
+            new Fact.Waiting(
+                    _ -> true,
+                    request -> limit(request.word(1), 1_000),
+                    (request, waited) -> shortened(request.from(0), 1, 1_000, waited));
 
     public static final Fact LAST =
-            new Fact.Waiting(_ -> true, request -> limit(request.word(request.size() - 1), 1_000));
+            new Fact.Waiting(
+                    _ -> true,
+                    request -> limit(request.word(request.size() - 1), 1_000),
+                    (request, waited) ->
+                            shortened(request.from(0), request.size() - 1, 1_000, waited));
 
     private Blocking() {}
 
@@ -39,6 +48,24 @@ public final class Blocking {
             return Optional.of(Intent.Outcome.Expects.FOR_EVER);
         }
         return millis > 0 ? Optional.of(Duration.ofMillis((long) millis)) : Optional.empty();
+    }
+
+    /// The words of a request with the rest of its timeout.
+    ///
+    /// @param at the position of the timeout
+    public static List<Bytes> shortened(
+            List<Bytes> words, int at, int unitMillis, Duration waited) {
+        var shortened = new ArrayList<>(words);
+        limit(words.get(at), unitMillis)
+                .filter(whole -> whole.compareTo(Intent.Outcome.Expects.FOR_EVER) < 0)
+                .map(whole -> BigDecimal.valueOf(Math.max(1, whole.minus(waited).toMillis())))
+                .ifPresent(millis ->
+                        shortened.set(
+                                at,
+                                Bytes.of(
+                                        millis.divide(BigDecimal.valueOf(unitMillis))
+                                                .toPlainString())));
+        return shortened;
     }
 
     /// Runs a command, or waits if it finds no element.

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.protocol;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
@@ -110,6 +111,35 @@ public final class RequestDecoder {
     /// What the request that has begun and not ended takes in memory, about.
     public long unfinished() {
         return expected == 0 ? 0 : weight;
+    }
+
+    /// Whether the rest of a refused request is being skipped.
+    public boolean isSkipping() {
+        return expected > 0 && !refusal.isEmpty();
+    }
+
+    /// Writes the bytes that it has taken of an unfinished request, and forgets them.
+    public void takeUnfinished(ByteWriter out) {
+        if (expected > 0) {
+            encode(words, filled, expected, out);
+        }
+        if (bulk != NOT_YET) {
+            out.writeRaw(Bytes.of("$" + bulk + "\r\n"));
+        }
+        words = NONE;
+        expected = 0;
+        bulk = NOT_YET;
+        scanned = 0;
+    }
+
+    /// Writes the first words of a request as a client sends them.
+    public static void encode(Bytes[] words, int count, int all, ByteWriter out) {
+        out.writeRaw(Bytes.of("*" + all + "\r\n"));
+        for (var i = 0; i < count; i++) {
+            out.writeRaw(Bytes.of("$" + words[i].length() + "\r\n"));
+            out.writeRaw(words[i]);
+            out.writeRaw(Bytes.of("\r\n"));
+        }
     }
 
     /// Takes the next request if it is small and complete. Otherwise returns no words.

@@ -90,6 +90,15 @@ public final class ClientSubscriptions {
                         : asked.stream().map(name -> unsubscribe(kind, name)).toList());
     }
 
+    public List<Bytes> list(Kind kind) {
+        return List.copyOf(names(kind));
+    }
+
+    /// Subscribes without a reply, for a session that comes from another node.
+    public void resume(Kind kind, List<Bytes> names) {
+        names.forEach(name -> subscribe(kind, name));
+    }
+
     public void end() {
         for (var kind : Kind.values()) {
             List.copyOf(names(kind)).forEach(name -> unsubscribe(kind, name));

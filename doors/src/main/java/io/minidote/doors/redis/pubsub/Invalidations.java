@@ -79,7 +79,7 @@ public final class Invalidations {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private static final Answer EVERYTHING = Answer.NIL;
+    public static final Answer EVERYTHING = Answer.NIL;
 
     private final ReplicaAccess replica;
 

@@ -4,12 +4,14 @@ import io.minidote.base.Bytes;
 import io.minidote.base.ScriptHash;
 import io.minidote.budget.Account;
 import io.minidote.budget.Claim;
+import io.minidote.budget.HeapFull;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.Charges;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaString;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,20 @@ public final class ScriptCache {
         var chunk = Chunk.parse(LuaString.owning(text.toArray()), name, Charges::bytes);
         var hash = hash(text);
         return new Script(text, hash, hash.text(), chunk, flags);
+    }
+
+    /// The texts of the scripts, the least recently used first.
+    public List<Bytes> texts() {
+        return scripts.texts();
+    }
+
+    /// Adds the scripts of another node, as far as there is memory.
+    public void adopt(List<Bytes> texts) {
+        try (var _ = Charges.open()) {
+            texts.forEach(this::add);
+        } catch (HeapFull _) {
+            // The clients get NOSCRIPT, and send the texts again.
+        }
     }
 
     void clear() {
@@ -135,6 +151,10 @@ public final class ScriptCache {
             byHash.clear();
             hashes.clear();
             memory.clear();
+        }
+
+        synchronized List<Bytes> texts() {
+            return byHash.values().stream().map(Script::text).toList();
         }
 
         synchronized int size() {

@@ -138,7 +138,8 @@ public final class Scripts {
                 summary,
                 "",
                 new Command.Action.Talk((_, request) ->
-                        ScriptContext.of(request).runningScript().kill() ? Answer.OK : NOT_BUSY));
+                        ScriptContext.of(request).runningScript().kill() ? Answer.OK : NOT_BUSY),
+                Trait.OF_CLIENTS);
     }
 
     /// Why there can't be so many keys, if so.

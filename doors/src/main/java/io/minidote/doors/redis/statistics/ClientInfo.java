@@ -17,7 +17,9 @@ public final class ClientInfo {
 
     public final long id;
     private final Channel channel;
-    private final Instant since = Instant.now();
+
+    /// The time at which the client has connected.
+    public volatile Instant since = Instant.now();
 
     public volatile int database;
     public volatile int protocol = RespWriter.RESP2;
@@ -55,6 +57,18 @@ public final class ClientInfo {
     /// Whether the client is inside the server's process, as those of the HTTP port are.
     public volatile boolean isInner;
 
+    /// Whether its session never moves to a primary, because it belongs to a tool.
+    public volatile boolean staysAtHome;
+
+    /// READONLY: its session moves only for a write.
+    public volatile boolean readsAtHome;
+
+    /// Whether another node has the client's socket.
+    public volatile boolean isHosted;
+
+    /// Whether another node has the session.
+    public volatile boolean isAway;
+
     /// Whether the client is blocked.
     public volatile boolean waits;
 
@@ -87,6 +101,7 @@ public final class ClientInfo {
         name = "";
         touches = true;
         bringsClock = false;
+        readsAtHome = false;
     }
 
     /// The identity of a stream reader: its address and name, so that it is recognized after a

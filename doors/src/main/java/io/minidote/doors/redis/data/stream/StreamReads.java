@@ -194,7 +194,9 @@ public final class StreamReads {
                     return at > 0 && at < last && request.keyword(last).equals(">")
                             ? Blocking.limit(request.word(at + 1), 1)
                             : Optional.empty();
-                });
+                },
+                (request, waited) ->
+                        Blocking.shortened(request.resolved(), blockAt(request) + 1, 1, waited));
     }
 
     /// The position of the option BLOCK, or 0.
@@ -245,6 +247,8 @@ public final class StreamReads {
         var word = asked.ids().get(i);
         if (word.text().equals("$")) {
             var everything = stream.everything();
+            request.resolve(
+                    request.size() - asked.ids().size() + i, Bytes.of(stream.lastId().toString()));
             return _ -> everything;
         }
         if (word.text().equals(LAST)) {

@@ -1,4 +1,4 @@
-package io.minidote.doors.redis;
+package io.minidote.doors.sockets;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /// A channel without a socket, which hands its output to a consumer. Netty's `LocalChannel` can't
 /// have the addresses that logs and lists of clients show.
-final class InnerChannel extends AbstractChannel {
+public class InnerChannel extends AbstractChannel {
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
@@ -25,7 +25,7 @@ final class InnerChannel extends AbstractChannel {
     private volatile boolean isOpen = true;
 
     /// @param output runs on the event loop
-    InnerChannel(SocketAddress local, SocketAddress remote, Consumer<byte[]> output) {
+    public InnerChannel(SocketAddress local, SocketAddress remote, Consumer<byte[]> output) {
         super(null);
         this.local = local;
         this.remote = remote;
@@ -34,10 +34,15 @@ final class InnerChannel extends AbstractChannel {
 
     @Override
     protected void doWrite(ChannelOutboundBuffer pending) {
-        while (pending.current() instanceof ByteBuf piece) {
+        while (hasRoom() && pending.current() instanceof ByteBuf piece) {
             output.accept(ByteBufUtil.getBytes(piece));
             pending.remove();
         }
+    }
+
+    /// Whether the consumer takes more output. If not, a later flush passes the rest on.
+    protected boolean hasRoom() {
+        return true;
     }
 
     @Override

@@ -1,0 +1,479 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.Incoming;
+import io.minidote.doors.redis.client.RedisRoute;
+import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.relay.HomeEnd;
+import io.minidote.doors.redis.relay.HostChannel;
+import io.minidote.doors.redis.relay.MovingSession;
+import io.minidote.near.NearGroup;
+import io.minidote.near.NearRole;
+import io.minidote.near.NearRole.Kind;
+import io.minidote.replica.ReplicaAccess;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the session of a connection at the node that has to run its next request.
+///
+/// The node with the client's socket is the session's _home_. If that is a follower, the first
+/// command about data, channels or other clients moves the session to the primary, its _host_. The
+/// home then only passes bytes on. The session returns for a command about the node, and when the
+/// primary changes.
+///
+/// A session moves only when all its begun requests are answered, and takes the others along. So no
+/// request runs twice. A blocked command counts as not begun. Runs on the connection's event loop.
+final class SessionMoves {
+
+    /// A waiting session looks again after this time, even if its node has reported no change.
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+
+    /// The time for the connection that gets a session's invalidations to arrive, too.
+    private static final Duration REDIRECTION = Duration.ofSeconds(1);
+
+    private enum Stage {
+        HERE,
+
+        /// Its next request waits for a primary.
+        WAITING,
+
+        /// It waits for the replies to its begun requests, and at a host for the rest of its input.
+        LEAVING,
+
+        AWAY,
+
+        /// It is at home with its subscriptions packed, until a claimant takes it.
+        PARKED,
+
+        /// It waits until this node has its clock.
+        ARRIVING
+    }
+
+    private final Client client;
+    private final Incoming incoming;
+    private final ReplyQueue replyQueue;
+    private final Updates updates;
+    private final SessionParts parts;
+    private final NearGroup group;
+
+    /// Takes a request back that waits before its checks.
+    private final Runnable withdrawHeld;
+
+    /// Present at a host.
+    private final @Nullable HostChannel host;
+
+    /// Present at a home while the session is away.
+    private @Nullable HomeEnd relay;
+
+    /// Present while it is parked or arriving.
+    private @Nullable MovingSession packed;
+
+    private Stage stage = Stage.HERE;
+    private boolean isForHome;
+
+    /// Whether the connection closes when its session is back.
+    private boolean finishes;
+
+    private volatile boolean hasClock;
+    private long arrivedAt;
+    private boolean looksAgain;
+
+    SessionMoves(
+            Client client,
+            Incoming incoming,
+            ReplyQueue replyQueue,
+            Updates updates,
+            SessionParts parts,
+            Runnable withdrawHeld,
+            @Nullable HostChannel host) {
+        this.client = client;
+        this.incoming = incoming;
+        this.replyQueue = replyQueue;
+        this.updates = updates;
+        this.parts = parts;
+        this.withdrawHeld = withdrawHeld;
+        this.host = host;
+        group = client.door().near();
+        client.clientInfo().isHosted = host != null;
+    }
+
+    // --- requests
+
+    /// Whether requests may begin.
+    boolean isHere() {
+        return stage == Stage.HERE;
+    }
+
+    /// Whether the session is neither here nor about to leave.
+    boolean isElsewhere() {
+        return stage.compareTo(Stage.AWAY) >= 0;
+    }
+
+    /// Whether this node runs all commands of the session.
+    boolean runsAll() {
+        return runsAll(group.role(client.roundBegan()));
+    }
+
+    private boolean runsAll(NearRole role) {
+        return host == null
+                ? role.runsCommands() || staysAtHome()
+                : role.kind() == Kind.PRIMARY && !wantsHome();
+    }
+
+    /// Whether it runs at least those that only read.
+    boolean runsReads() {
+        return host == null && client.clientInfo().readsAtHome;
+    }
+
+    private boolean staysAtHome() {
+        return client.clientInfo().staysAtHome
+                || host == null && client.door().replica().isReadOnly();
+    }
+
+    private boolean wantsHome() {
+        return client.clientInfo().staysAtHome || client.clientInfo().readsAtHome;
+    }
+
+    /// Whether the session has passed the checks that only its home makes.
+    boolean mayTravel() {
+        var login = client.login();
+        return host != null
+                || login.hasEntered()
+                        && login.isCertain()
+                        && client.door().replica().serving() instanceof ReplicaAccess.Serving.Yes;
+    }
+
+    /// Whether a request may not run here now. The session then waits or leaves, and the caller has
+    /// to put the request back.
+    ///
+    /// @param writes whether the request changes data
+    boolean diverts(RedisRoute route, BooleanSupplier writes) {
+        if (!group.isPossible()) {
+            return false;
+        }
+        var role = group.role(client.roundBegan());
+        if (stage == Stage.HERE && host != null) {
+            divertAtHost(role, route.command());
+        } else if (stage == Stage.HERE && !runsAll(role) && needsPrimary(route.command(), writes)) {
+            client.clientInfo().readsAtHome = false;
+            stage = role.kind() == Kind.FOLLOWER ? Stage.LEAVING : Stage.WAITING;
+        }
+        return stage != Stage.HERE;
+    }
+
+    private void divertAtHost(NearRole role, Command command) {
+        if (!runsAll(role)) {
+            stage = staysAtHost(role) ? Stage.WAITING : Stage.LEAVING;
+        } else if (isAboutHome(command)
+                && !parts.transaction().isQueueing()
+                && !(command.isHarmless() && parts.isTied())) {
+            isForHome = true;
+            stage = Stage.LEAVING;
+        }
+    }
+
+    /// A subscriber stays until the last writes of an ending primary have published their messages.
+    private boolean staysAtHost(NearRole role) {
+        return !wantsHome()
+                && (role.kind() == Kind.PRIMARY
+                        || role.kind() == Kind.GATHERING
+                        || role.kind() == Kind.ENDING && parts.listens());
+    }
+
+    private static boolean isAboutHome(Command command) {
+        return command.has(Trait.OF_NODE) || command.has(Trait.OF_TOOLS);
+    }
+
+    private boolean needsPrimary(Command command, BooleanSupplier writes) {
+        if (isAboutHome(command) || !command.usesData() && !command.has(Trait.OF_CLIENTS)) {
+            return false;
+        }
+        return !client.clientInfo().readsAtHome
+                || command.has(Trait.PREPARES_WRITES)
+                || writes.getAsBoolean();
+    }
+
+    // --- moving
+
+    /// Continues a move, or begins one after a change of the node's role.
+    void step() {
+        if (!group.isPossible() || client.isClosing()) {
+            return;
+        }
+        var role = group.role(client.roundBegan());
+        if (stage == Stage.HERE || stage == Stage.WAITING) {
+            stay(role);
+        }
+        switch (stage) {
+            case HERE, WAITING -> {}
+            case LEAVING -> leave(role);
+            case AWAY -> recallIfDue(role);
+            case PARKED -> unpark(role);
+            case ARRIVING -> arrive();
+        }
+    }
+
+    private void stay(NearRole role) {
+        if (host != null && (host.isReleased() || !staysAtHost(role))) {
+            stage = Stage.LEAVING;
+        } else if (runsAll(role)
+                || stage == Stage.WAITING
+                        && host == null
+                        && (role.kind() == Kind.FOLLOWER || !mayTravel())) {
+            proceed();
+        } else if (host == null
+                && role.kind() == Kind.FOLLOWER
+                && hasToListenElsewhere()
+                && incoming.isEmpty()) {
+            stage = Stage.LEAVING;
+        } else {
+            updates.withdrawBlocked(runsReads());
+            if (stage == Stage.WAITING) {
+                lookAgain();
+            }
+        }
+    }
+
+    private boolean hasToListenElsewhere() {
+        return parts.listens() && !wantsHome() && mayTravel() && !staysAtHome();
+    }
+
+    private void proceed() {
+        if (stage != Stage.HERE) {
+            stage = Stage.HERE;
+            client.wake();
+        }
+    }
+
+    private void lookAgain() {
+        if (!looksAgain) {
+            looksAgain = true;
+            var _ =
+                    client.later(
+                            LOOK_AGAIN,
+                            () -> {
+                                looksAgain = false;
+                                client.beginRound();
+                                client.wake();
+                            });
+        }
+    }
+
+    private void leave(NearRole role) {
+        withdrawHeld.run();
+        updates.withdrawBlocked(false);
+        if (host != null) {
+            host.recall();
+        }
+        if (!replyQueue.isEmpty() || !replyQueue.isOpen() || host != null && !host.isReleased()) {
+            return;
+        }
+        if (host == null && role.kind() != Kind.FOLLOWER) {
+            proceed();
+        } else if (!parts.canMove() || !incoming.canBeTaken()) {
+            client.endWhileClientSends();
+        } else {
+            depart(role);
+        }
+    }
+
+    private void depart(NearRole role) {
+        parts.objectWatch().interrupt();
+        replyQueue.outgoing().writeMessages();
+        replyQueue.answerReady();
+        replyQueue.outgoing().flush();
+        parts.objectWatch().end();
+        var session = parts.take(isForHome);
+        client.clientInfo().isAway = true;
+        stage = Stage.AWAY;
+        if (host == null) {
+            send(session, role.route());
+        } else {
+            host.giveBack(session, incoming.takeAll());
+        }
+    }
+
+    private void send(MovingSession session, NearRole.Route route) {
+        var opened = HomeEnd.open(group, route, session, client.connected().thread(), new Home());
+        relay = opened;
+        stage = Stage.AWAY;
+        opened.send(incoming.takeAll());
+        if (client.hasEnded()) {
+            opened.endInput();
+        }
+    }
+
+    /// While no primary is known, the host returns the session by itself, or is lost.
+    private void recallIfDue(NearRole role) {
+        if (relay != null && role.kind() != Kind.SEEKING && !role.route().equals(relay.route())) {
+            relay.release();
+        }
+    }
+
+    private void unpark(NearRole role) {
+        var session = Objects.requireNonNull(packed);
+        if (role.kind() == Kind.FOLLOWER) {
+            packed = null;
+            send(session, role.route());
+        } else if (role.kind() != Kind.SEEKING && role.kind() != Kind.ENDING) {
+            beginArrival(session, true);
+        }
+    }
+
+    /// Begins a connection at a host.
+    void enter(MovingSession session) {
+        parts.identify(session);
+        beginArrival(session, true);
+    }
+
+    private void beginArrival(MovingSession session, boolean needsClock) {
+        packed = session;
+        stage = Stage.ARRIVING;
+        arrivedAt = System.nanoTime();
+        hasClock = !needsClock || client.replica().view().clock().covers(session.seen());
+        if (!hasClock) {
+            var deadline = Instant.now().plus(client.door().options().sessionTimeout());
+            client.replica()
+                    .await(
+                            session.seen(),
+                            deadline,
+                            _ -> {
+                                hasClock = true;
+                                client.wake();
+                            });
+        }
+        arrive();
+    }
+
+    private void arrive() {
+        var session = Objects.requireNonNull(packed);
+        if (!hasClock) {
+            return;
+        }
+        if (parts.resume(session)) {
+            packed = null;
+            isForHome = false;
+            client.clientInfo().isAway = false;
+            if (host != null && session.listens()) {
+                host.arrived();
+            }
+            proceed();
+        } else if (System.nanoTime() - arrivedAt < REDIRECTION.toNanos()) {
+            lookAgain();
+        } else {
+            client.endWhileClientSends(); // its client empties its cache after a lost connection
+        }
+    }
+
+    private final class Home implements HomeEnd.Owner {
+
+        @Override
+        public void write(Bytes bytes, Runnable taken) {
+            replyQueue.outgoing().relay(bytes, taken);
+        }
+
+        @Override
+        public void returned(MovingSession session, Bytes input) {
+            relay = null;
+            if (finishes) {
+                lost();
+                return;
+            }
+            incoming.putFirst(input);
+            parts.identify(session);
+            var isWanted = session.has(MovingSession.Flag.IS_FOR_HOME) || wantsHome();
+            if (session.listens() && !isWanted) {
+                packed = session;
+                stage = Stage.PARKED;
+            } else {
+                // The next primary has the clock of any other session before it serves.
+                beginArrival(session, wantsHome() || session.listens());
+            }
+            client.wake();
+        }
+
+        @Override
+        public void lost() {
+            relay = null;
+            client.endWhileClientSends();
+            client.wake();
+        }
+
+        @Override
+        public void wake() {
+            client.wake();
+        }
+    }
+
+    // --- at a home, while the session is away
+
+    /// Passes input on to the host.
+    ///
+    /// @return false if it has to stay here
+    boolean forward(ByteBuf input) {
+        if (relay == null || !relay.takesInput()) {
+            return false;
+        }
+        relay.send(Bytes.owning(ByteBufUtil.getBytes(input)));
+        input.release();
+        return true;
+    }
+
+    void endInput() {
+        if (relay != null && relay.takesInput()) {
+            relay.endInput();
+        }
+    }
+
+    /// Whether the host takes more input.
+    boolean hasRoom() {
+        return relay == null || relay.isReady();
+    }
+
+    /// Lets the session return from its host.
+    ///
+    /// @return whether it is at home
+    boolean recall() {
+        if (relay != null) {
+            relay.release();
+        }
+        return relay == null;
+    }
+
+    /// Closes the connection of a session that is elsewhere, when its begun requests are answered.
+    void finish() {
+        finishes = true;
+        if (recall()) {
+            client.endWhileClientSends();
+        }
+    }
+
+    /// The connection has closed.
+    void end() {
+        if (relay != null) {
+            relay.close();
+            relay = null;
+        }
+    }
+
+    /// Whether the next claimant can serve without this client missing a message.
+    boolean hasGathered() {
+        var role = group.role(System.nanoTime());
+        if (host != null || client.isClosing()) {
+            return true;
+        }
+        return switch (stage) {
+            case HERE, WAITING, LEAVING -> role.kind() != Kind.FOLLOWER || !hasToListenElsewhere();
+            case AWAY -> relay == null || relay.route().equals(role.route()) && relay.hasArrived();
+            case PARKED, ARRIVING -> false;
+        };
+    }
+}

@@ -1,0 +1,92 @@
+package io.minidote.doors.redis.relay;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.near.NearGroup;
+import io.minidote.near.NearRole;
+import io.minidote.near.Tunnel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// Passes on what a primary has only in memory, so that its successor acts like it: the values of
+/// CONFIG SET, and the scripts of EVAL. For any thread.
+public final class SharedSettings {
+
+    /// The end of a tunnel that carries one value. The receiver closes it.
+    private static final class Delivery extends TunnelEnd {
+        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+        Delivery(Tunnel tunnel) {
+            super(tunnel);
+        }
+
+        @Override
+        void received(RelaySignal signal, Bytes value) {
+            throw new IllegalArgumentException("a delivery gets no " + signal);
+        }
+
+        @Override
+        public void hasRoom() {}
+
+        @Override
+        public void closed() {
+            ended.complete(true);
+        }
+    }
+
+    private final NearGroup group;
+    private final Map<String, String> values = new ConcurrentSkipListMap<>();
+
+    public SharedSettings(NearGroup group) {
+        this.group = group;
+    }
+
+    /// Keeps values for the members that will follow this node.
+    public void keep(Map<String, String> changes) {
+        if (group.isPossible()) {
+            values.putAll(changes);
+        }
+    }
+
+    /// Keeps the values that a client has set. A primary passes them on.
+    public void spread(Map<String, String> changes) {
+        keep(changes);
+        if (group.role(System.nanoTime()).kind() == NearRole.Kind.PRIMARY) {
+            group.members().forEach(member -> send(member, changes));
+        }
+    }
+
+    public void sendAll(NearRole.Route member) {
+        send(member, values);
+    }
+
+    private void send(NearRole.Route member, Map<String, String> some) {
+        var words = new ArrayList<Bytes>();
+        some.forEach((name, value) -> words.addAll(List.of(Bytes.of(name), Bytes.of(value))));
+        var _ = deliver(member, RelaySignal.SETTINGS, words);
+    }
+
+    /// Completes when the other members have the scripts, or have failed to get them. A client that
+    /// keeps its connection sends the text of a script only once.
+    public CompletableFuture<Void> sendScripts(List<Bytes> texts) {
+        return CompletableFuture.allOf(
+                group.members().stream()
+                        .map(member -> deliver(member, RelaySignal.SCRIPTS, texts))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Boolean> deliver(
+            NearRole.Route member, RelaySignal signal, List<Bytes> words) {
+        if (words.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        var out = new ByteWriter();
+        out.writeAll(words, out::writeBytes);
+        var delivery = group.open(member, Delivery::new);
+        signal.sendWith(delivery.tunnel, out.toBytes());
+        return delivery.ended;
+    }
+}
