@@ -18,6 +18,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.near.NearGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,8 @@ class CommandRowsTest {
                     Replicas.running("a").node("a"),
                     Admin.none(),
                     NodeInfo.none(),
-                    Commands.TABLE);
+                    Commands.TABLE,
+                    NearGroup.NONE);
 
     private static boolean branches(String source) {
         return BRANCH.matcher(source.replaceAll("\\s", "")).find();

@@ -10,6 +10,7 @@ import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.statistics.KeyUse;
 import io.minidote.eviction.Eviction;
+import io.minidote.near.NearGroup;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -102,6 +103,7 @@ class KeyUseTest {
                 Replicas.running("a").node("a"),
                 Admin.none(),
                 NodeInfo.none(),
-                Commands.TABLE);
+                Commands.TABLE,
+                NearGroup.NONE);
     }
 }

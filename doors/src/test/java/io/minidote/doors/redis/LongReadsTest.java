@@ -10,6 +10,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
+import io.minidote.near.NearGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,14 @@ class LongReadsTest extends OneDoor {
 
     private static boolean isLong(DoorNode node, String line) {
         var words = Stream.of(line.split(" ")).map(Bytes::of).toArray(Bytes[]::new);
-        var door = new DoorContext(OPTIONS, node, Admin.none(), NodeInfo.none(), Commands.TABLE);
+        var door =
+                new DoorContext(
+                        OPTIONS,
+                        node,
+                        Admin.none(),
+                        NodeInfo.none(),
+                        Commands.TABLE,
+                        NearGroup.NONE);
         var request = new Request(Databases.bucket(0), words, 0, door, Optional.empty());
         var command = request.command();
         return command.fact(Fact.Work.class)
