@@ -41,10 +41,16 @@ final class NearCodec {
                 out.writeByte(PROBE);
                 out.writeLong(sent);
             }
-            case NearMessage.Echo(var sent, var takesPart, var primary, var events) -> {
+            case NearMessage.Echo(
+                            var sent,
+                            var takesPart,
+                            var isMember,
+                            var primary,
+                            var events) -> {
                 out.writeByte(ECHO);
                 out.writeLong(sent);
                 out.writeBoolean(takesPart);
+                out.writeBoolean(isMember);
                 out.writeText(primary);
                 out.writeVarint(events);
             }
@@ -111,7 +117,11 @@ final class NearCodec {
             case PROBE -> new NearMessage.Probe(in.readLong());
             case ECHO ->
                     new NearMessage.Echo(
-                            in.readLong(), in.readBoolean(), in.readText(), readNumber(in));
+                            in.readLong(),
+                            in.readBoolean(),
+                            in.readBoolean(),
+                            in.readText(),
+                            readNumber(in));
             case GREETING ->
                     new NearMessage.Greeting(
                             readStance(in),

@@ -455,6 +455,20 @@ public final class Election {
         return members.values().stream().anyMatch(this::isPresent);
     }
 
+    public boolean hasOwnClaim() {
+        return own != null;
+    }
+
+    /// Whether a stopping node has to stay: it finishes its writes, or the next primary may lack
+    /// its data.
+    public boolean isNeeded() {
+        var stage = claim().map(Claim::stage).orElse(null);
+        return own != null && stage == Stage.ENDING
+                || stage != Stage.SERVING
+                        && members.values().stream()
+                                .anyMatch(it -> it.told != null && it.told.fitness().isAble());
+    }
+
     /// The time of the latest greeting to all members.
     public long greetedAt() {
         return greetedAt;

@@ -14,9 +14,11 @@ public sealed interface NearMessage {
 
     /// @param sent that of the probe
     /// @param takesPart false if the sender has no Redis port, or `peer.near` is off
+    /// @param isMember whether the sender counts the receiver as a member of its group
     /// @param primary that of the sender's group; empty if it knows none
     /// @param events the number of the sender's own events
-    record Echo(long sent, boolean takesPart, String primary, long events) implements NearMessage {}
+    record Echo(long sent, boolean takesPart, boolean isMember, String primary, long events)
+            implements NearMessage {}
 
     /// Goes to each member of the group twice a second, and at each change.
     ///
@@ -33,7 +35,8 @@ public sealed interface NearMessage {
     /// A follower has the events of its primary up to these on disk.
     record Copied(VectorClock events) implements NearMessage {}
 
-    /// The link is about to be cut for a test. The answer follows when no tunnel needs it any more.
+    /// The link is about to be cut for a test, or the sender stops. The answer follows when no
+    /// tunnel needs the link any more.
     record Farewell(boolean isAnswer) implements NearMessage {}
 
     /// A message of a [Tunnel].

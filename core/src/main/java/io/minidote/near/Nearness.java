@@ -174,6 +174,11 @@ public final class Nearness {
         return group;
     }
 
+    /// The hubs that are members, or would be if they took part.
+    public SortedSet<String> counted() {
+        return group();
+    }
+
     private boolean takesPart(String name) {
         var hub = hubs.get(name);
         return hub != null && hub.distance != Distance.APART;

@@ -96,7 +96,7 @@ public final class NearHost implements NearGroup {
         if (here != null) {
             here.received(from, message);
         } else if (node != null && message instanceof NearMessage.Probe(var sent)) {
-            var _ = node.node().send(from.name(), new NearMessage.Echo(sent, false, "", 0));
+            var _ = node.node().send(from.name(), new NearMessage.Echo(sent, false, false, "", 0));
         }
     }
 

@@ -5,20 +5,19 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.link.HeapShortage;
 import io.minidote.membership.Membership;
-import io.minidote.near.Election;
 import io.minidote.near.Fitness;
+import io.minidote.near.Lease;
 import io.minidote.near.NearGroup.Sessions;
 import io.minidote.near.NearMessage;
 import io.minidote.near.NearRole;
 import io.minidote.near.NearRole.Kind;
 import io.minidote.near.NearStatus;
-import io.minidote.near.Nearness;
-import io.minidote.near.Stance;
-import io.minidote.near.Stance.Claim;
+import io.minidote.near.NearSteps;
 import io.minidote.near.Tunnel;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the [Election] of a node on a thread of its own, and carries its decisions out. So a busy
-/// writer is no failure. The pieces of tunnels and the confirmations of copies don't pass this
+/// Runs the [NearSteps] of a node on a thread of its own, and carries their decisions out. So a
+/// busy writer is no failure. The pieces of tunnels and the confirmations of copies don't pass this
 /// thread.
 final class NearMember {
 
@@ -45,11 +44,6 @@ final class NearMember {
 
     /// The longest wait for the members before a door closes.
     static final Duration HAND_OVER = Duration.ofSeconds(2);
-
-    /// The time between two steps while something is awaited, and without other members.
-    private static final Duration HURRY = Duration.ofMillis(15);
-
-    private static final Duration REST = Duration.ofMillis(500);
 
     /// An idle tunnel is checked after this time.
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -67,14 +61,13 @@ final class NearMember {
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
 
     // Only the thread changes these.
-    private volatile NearRole role = NearRole.SEEKING;
+    private volatile Lease lease = Lease.unlimited(NearRole.SEEKING);
     private volatile NearStatus status = NearStatus.NONE;
     private volatile List<NearRole.Route> present = List.of();
     private volatile Set<String> hubs = Set.of();
+    private volatile Set<String> counted = Set.of();
     private volatile @Nullable ReplicaId copiesFor;
     private volatile long run;
-    private volatile long leaseEnds;
-    private volatile boolean needsLease;
     private volatile boolean awaitsView = true;
 
     private volatile boolean isLeaving;
@@ -85,10 +78,7 @@ final class NearMember {
     private Membership published = Membership.NONE;
 
     // Only the thread uses the rest.
-    private final Nearness nearness;
-    private final Election election;
-    private Set<String> followers = Set.of();
-    private @Nullable Claim claim;
+    private final NearSteps steps;
     private String lastPrimary = "";
     private long changes;
     private long checkedAt = System.nanoTime();
@@ -102,14 +92,8 @@ final class NearMember {
         tunnels = new Tunnels(self, node::send, connected::contains, this::acceptor);
         catchUps = new CatchUps(node);
         farewells = new Farewells(node, tunnels);
-        nearness = new Nearness(self, limit);
-        election =
-                new Election(
-                        self,
-                        ThreadLocalRandom.current().nextLong(),
-                        System.nanoTime(),
-                        new Consequences());
-        run = election.run();
+        run = ThreadLocalRandom.current().nextLong();
+        steps = new NearSteps(self, limit, run, System.nanoTime(), new Surroundings());
         thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -141,7 +125,7 @@ final class NearMember {
             parted.complete(true);
         } else {
             inputs.add(() -> {
-                election.part(peer, true);
+                steps.part(peer, true);
                 farewells.begin(peer, parted);
             });
         }
@@ -158,10 +142,7 @@ final class NearMember {
     }
 
     NearRole role(long now) {
-        var latest = role;
-        return needsLease && now - leaseEnds > 0 && latest.kind() == Kind.PRIMARY
-                ? NearRole.SEEKING
-                : latest;
+        return lease.roleAt(now);
     }
 
     NearStatus status() {
@@ -178,7 +159,7 @@ final class NearMember {
 
     void disconnected(String peer) {
         tunnels.over(peer).forEach(OpenTunnel::fail);
-        inputs.add(() -> election.disconnected(peer));
+        inputs.add(() -> steps.disconnected(peer));
     }
 
     private Optional<Function<Tunnel, Tunnel.Listener>> acceptor(long meant) {
@@ -196,7 +177,12 @@ final class NearMember {
             var _ =
                     node.send(
                             from,
-                            new NearMessage.Echo(sent, true, status.primary().orElse(""), events));
+                            new NearMessage.Echo(
+                                    sent,
+                                    true,
+                                    counted.contains(from),
+                                    status.primary().orElse(""),
+                                    events));
             return;
         }
         if (hasEnded || !hubs.contains(from)) {
@@ -208,23 +194,18 @@ final class NearMember {
             case NearMessage.Forwarded forwarded -> tunnels.received(from, forwarded);
             case NearMessage.Copied(var events) -> {
                 copies.copied(from, events);
-                if (role.kind() == Kind.ENDING) {
+                if (lease.role().kind() == Kind.ENDING) {
                     wake();
                 }
             }
             case NearMessage.Echo echo -> {
                 catchUps.echoed(sender, echo);
-                inputs.add(() -> nearness.echoed(from, echo, now));
+                inputs.add(() -> steps.echoed(from, echo, now));
             }
-            case NearMessage.Greeting greeting ->
-                    inputs.add(() -> {
-                        nearness.greeted(from, greeting.near(), now);
-                        followGroup(now);
-                        election.greeted(from, greeting);
-                    });
+            case NearMessage.Greeting greeting -> inputs.add(() -> steps.greeted(from, greeting));
             case NearMessage.Farewell farewell ->
                     inputs.add(() -> {
-                        election.part(from, false);
+                        steps.part(from, false);
                         farewells.received(from, farewell);
                     });
             case NearMessage.Probe _ -> {}
@@ -259,94 +240,53 @@ final class NearMember {
         } catch (InterruptedException _) {
             // The process ends.
         }
-        if (!role.runsCommands()) {
-            show(NearRole.of(Kind.WITHDRAWN));
-        }
-        needsLease = false;
+        show(
+                Lease.unlimited(
+                        lease.role().runsCommands() ? lease.role() : NearRole.of(Kind.WITHDRAWN)));
         copiesFor = null;
         copies.step(Map.of(), true, System.nanoTime());
         tunnels.all().forEach(OpenTunnel::fail);
+        steps.end();
         left.complete(false);
     }
 
     /// @return the time until the next step
     private Duration step(@Nullable Runnable first) {
         var now = System.nanoTime();
-        election.pass(now);
         var view = node.view();
-        followGroup(now);
+        hubs = hubsOf(view);
+        steps.begin(now);
         for (var input = first; input != null; input = inputs.poll()) {
             input.run();
         }
         var wasLeaving = isLeaving;
         var fitness = wasLeaving ? Fitness.STOPPING : node.fitness();
         if (!Capability.NEAR_GROUPS.isIn(view.level())) {
-            show(fitness == Fitness.LOADING ? NearRole.of(Kind.WITHDRAWN) : NearRole.ALONE);
+            show(
+                    Lease.unlimited(
+                            fitness == Fitness.LOADING
+                                    ? NearRole.of(Kind.WITHDRAWN)
+                                    : NearRole.ALONE));
             awaitsView = fitness == Fitness.LOADING;
             noteDeparture(wasLeaving);
-            return awaitsView ? HURRY : REST;
+            return awaitsView ? NearSteps.HURRY : NearSteps.REST;
         }
-        var group = followGroup(now);
-        for (var hub : nearness.takeDue(now)) {
-            var _ = node.send(hub, new NearMessage.Probe(System.nanoTime()));
-        }
-        var isMeasuring =
-                nearness.isMeasuring(
-                        now,
-                        hub -> group.contains(hub) || node.isDown(hub) && !connected.contains(hub));
-        awaitsView = !election.isCalm();
-        election.decide(new Election.Facts(fitness, clock(), isMeasuring, !copies.isEmpty()));
-        carryOut(now);
-        report(group);
+        awaitsView = !steps.isCalm();
+        var pause = steps.finish(fitness);
+        report(steps.group());
         keepTunnels(now);
         var isParting = farewells.step(now);
-        noteDeparture(wasLeaving && tunnels.size() == 0 && role.kind() != Kind.ENDING);
-        if (isMeasuring || isParting || isLeaving || !election.isCalm()) {
-            return HURRY;
-        }
-        return group.isEmpty() ? REST : Election.STEP;
+        noteDeparture(wasLeaving && tunnels.size() == 0 && !steps.isNeeded());
+        return isParting || isLeaving ? NearSteps.HURRY : pause;
     }
 
-    private VectorClock clock() {
-        var view = node.view();
-        return view.membership().completed(view.clock());
-    }
-
-    /// Follows the hubs and their connections, and returns the other members of the group.
-    private Set<String> followGroup(long now) {
-        var view = node.view();
+    private Set<String> hubsOf(View view) {
         var membership = view.membership();
-        hubs =
-                membership.remaining().stream()
-                        .filter(member -> !membership.isEdge(member) && !member.name().equals(self))
-                        .map(ReplicaId::name)
-                        .filter(_ -> Capability.NEAR_GROUPS.isIn(view.level()))
-                        .collect(Collectors.toUnmodifiableSet());
-        nearness.hubs(hubs, connected::contains, now);
-        var group = nearness.group();
-        election.members(group, connected::contains, node::isDown);
-        return group;
-    }
-
-    private void carryOut(long now) {
-        var next = election.role();
-        var nowFollowing = election.followers();
-        copies.step(nowFollowing, next.kind() == Kind.PRIMARY, now);
-        copiesFor = election.copiesFor().flatMap(this::replicaOf).orElse(null);
-        present = election.present();
-        run = election.run();
-        leaseEnds = election.greetedAt() + Election.LEASE;
-        needsLease = election.hasCompany();
-        var keepsClients = next.kind() == Kind.FOLLOWER && node.isReadOnly();
-        show(keepsClients ? NearRole.of(Kind.WITHDRAWN) : next);
-        node.follows(next.kind() == Kind.FOLLOWER);
-        followClaim(election.claim().orElse(null));
-        for (var route : present) {
-            if (nowFollowing.containsKey(route.member()) && !followers.contains(route.member())) {
-                doors.forEach(door -> door.followedBy(route));
-            }
-        }
-        followers = nowFollowing.keySet();
+        return membership.remaining().stream()
+                .filter(member -> !membership.isEdge(member) && !member.name().equals(self))
+                .map(ReplicaId::name)
+                .filter(_ -> Capability.NEAR_GROUPS.isIn(view.level()))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private Optional<ReplicaId> replicaOf(String name) {
@@ -355,25 +295,11 @@ final class NearMember {
                 .findAny();
     }
 
-    private void show(NearRole next) {
-        if (!next.equals(role)) {
-            role = next;
+    private void show(Lease next) {
+        var isNew = !next.role().equals(lease.role());
+        lease = next;
+        if (isNew) {
             doors.forEach(Sessions::roleChanged);
-        }
-    }
-
-    /// Asks the doors for their part in a stage that has just begun.
-    private void followClaim(@Nullable Claim next) {
-        var isNew =
-                next != null && (claim == null || !claim.is(next) || claim.stage() != next.stage());
-        claim = next;
-        if (next == null || !isNew) {
-            return;
-        }
-        if (next.stage() == Stance.Stage.GATHERING) {
-            afterAllDoors(Sessions::gather, () -> election.moved(next));
-        } else if (next.stage() == Stance.Stage.ENDING && next.node().equals(self)) {
-            afterAllDoors(Sessions::settle, () -> election.settled(next));
         }
     }
 
@@ -404,8 +330,7 @@ final class NearMember {
     }
 
     private void report(Set<String> group) {
-        var primary =
-                election.claim().filter(it -> it.stage() == Stance.Stage.SERVING).map(Claim::node);
+        var primary = steps.primary();
         var members = new TreeSet<>(group);
         members.add(self);
         var isNews = primary.isPresent() && !primary.get().equals(lastPrimary);
@@ -421,29 +346,63 @@ final class NearMember {
                     lastPrimary,
                     String.join(", ", members));
         }
+        var role = lease.role();
         var route = role.route();
         status =
                 new NearStatus(
                         role.kind(),
                         List.copyOf(members),
-                        election.outOfReach(),
-                        election.down(),
+                        steps.absent(),
+                        steps.down(),
                         primary,
                         Optional.of(route.via()).filter(via -> !via.equals(route.member())),
-                        nearness.distant(),
+                        steps.distant(),
                         tunnels.size(),
                         changes,
                         copies.uncopied());
     }
 
-    private final class Consequences implements Election.Output {
+    private final class Surroundings implements NearSteps.Host {
 
         @Override
-        public void greet(String member, Stance stance, boolean asks) {
-            var _ =
-                    node.send(
-                            member,
-                            new NearMessage.Greeting(stance, nearness.near(), clock(), asks));
+        public Collection<String> hubs() {
+            return hubs;
+        }
+
+        @Override
+        public boolean isConnected(String hub) {
+            return connected.contains(hub);
+        }
+
+        @Override
+        public boolean isDown(String hub) {
+            return node.isDown(hub);
+        }
+
+        @Override
+        public VectorClock clock() {
+            var view = node.view();
+            return view.membership().completed(view.clock());
+        }
+
+        @Override
+        public boolean awaitsCopies() {
+            return !copies.isEmpty();
+        }
+
+        @Override
+        public void send(String hub, NearMessage message) {
+            var _ = node.send(hub, message);
+        }
+
+        @Override
+        public void probe(String hub) {
+            send(hub, new NearMessage.Probe(System.nanoTime()));
+        }
+
+        @Override
+        public void unreachable(String member) {
+            tunnels.forwardedTo(member).forEach(OpenTunnel::fail);
         }
 
         @Override
@@ -460,9 +419,36 @@ final class NearMember {
         }
 
         @Override
-        public void stalled() {
-            run = election.run();
+        public void stalled(long next) {
+            run = next;
             tunnels.all().forEach(OpenTunnel::fail);
+        }
+
+        @Override
+        public void carryOut(NearSteps.Decision decision, long now) {
+            copies.step(decision.followers(), decision.serves(), now);
+            copiesFor = decision.copiesFor().flatMap(NearMember.this::replicaOf).orElse(null);
+            present = decision.present();
+            counted = decision.counted();
+            var follows = decision.lease().role().kind() == Kind.FOLLOWER;
+            var keepsClients = follows && node.isReadOnly();
+            show(keepsClients ? Lease.unlimited(NearRole.of(Kind.WITHDRAWN)) : decision.lease());
+            node.follows(follows);
+        }
+
+        @Override
+        public void gather(Runnable input) {
+            afterAllDoors(Sessions::gather, input);
+        }
+
+        @Override
+        public void settle(Runnable input) {
+            afterAllDoors(Sessions::settle, input);
+        }
+
+        @Override
+        public void followedBy(NearRole.Route member) {
+            doors.forEach(door -> door.followedBy(member));
         }
     }
 }

@@ -114,6 +114,11 @@ final class Tunnels {
         return all().filter(tunnel -> tunnel.via.equals(peer));
     }
 
+    /// The tunnels to a member that pass through another one.
+    Stream<OpenTunnel> forwardedTo(String member) {
+        return all().filter(tunnel -> tunnel.member.equals(member) && !tunnel.via.equals(member));
+    }
+
     Stream<OpenTunnel> all() {
         return open.values().stream();
     }
