@@ -103,6 +103,15 @@ class BenchCommandTest {
 
     @Test
     @OnlyLong
+    void nearNodesAreMeasured() {
+        var said = Said.by("bench", "--quick", "--only", "near", "--folder", folder.toString());
+        assertThat(said.exitCode()).as("%s", said).isZero();
+        assertThat(said.out())
+                .contains("peer.near = off", "three instances at all nodes", "wait at a freeze");
+    }
+
+    @Test
+    @OnlyLong
     void aDayIsMeasured() {
         var said = Said.by("bench", "--quick", "--only", "day", "--folder", folder.toString());
         assertThat(said.exitCode()).as("%s", said).isZero();

@@ -19,6 +19,7 @@ import io.minidote.benchmark.measurement.Large;
 import io.minidote.benchmark.measurement.Measurement;
 import io.minidote.benchmark.measurement.Memory;
 import io.minidote.benchmark.measurement.Metadata;
+import io.minidote.benchmark.measurement.Near;
 import io.minidote.benchmark.measurement.PacedLatency;
 import io.minidote.benchmark.measurement.Pairs;
 import io.minidote.benchmark.measurement.Parts;
@@ -71,6 +72,7 @@ public final class Bench {
                     new Memory(),
                     new PacedLatency(),
                     new BullMq(),
+                    new Near(),
                     new StrongWrites(),
                     new Documents(),
                     new Searches(),

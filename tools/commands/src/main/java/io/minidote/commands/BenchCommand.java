@@ -53,6 +53,7 @@ import picocli.CommandLine.Spec;
             "  memory      resident memory of a node in use, with millions of entries",
             "  latency     sessions and a queue at half of the rate of the fastest peer",
             "  bullmq      BullMQ adds jobs and works them off (needs node and npm)",
+            "  near        three near nodes: the relay, the second copy and failovers",
             "  strong      conditional writes of strong keys at three nodes, beside etcd",
             "  json        JSON documents at three sites: beside strings, and large beside small",
             "  search      indexing, searches and vectors, beside a server that has FT.SEARCH",

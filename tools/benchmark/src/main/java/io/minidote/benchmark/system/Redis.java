@@ -77,7 +77,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
                                 + " primary, and a failover may lose what was acknowledged");
     }
 
-    private boolean isKeyDb() {
+    public boolean isKeyDb() {
         return name.startsWith("KeyDB") || Path.of(program).endsWith("keydb-server");
     }
 
