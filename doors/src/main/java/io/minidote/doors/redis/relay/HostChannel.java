@@ -110,8 +110,12 @@ public final class HostChannel extends InnerChannel {
             case END_OF_INPUT ->
                     pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
             default -> {
-                tunnel.consumed(input.bytes().length());
-                pipeline().fireChannelRead(Unpooled.wrappedBuffer(input.bytes().toArray()));
+                var bytes = input.bytes();
+                tunnel.consumed(bytes.length());
+                // A wrapped array could not grow by the rest of a request.
+                pipeline()
+                        .fireChannelRead(
+                                Unpooled.buffer(bytes.length()).writeBytes(bytes.asBuffer()));
             }
         }
     }
