@@ -351,6 +351,47 @@ tests:
               summary: 'The disk of the edge shop2 has 10% free'
               description: 'On a full disk it refuses writes. Give the disk more room.'
 
+  # In cluster 1, c is cut off from the primary a and its follower b. In cluster 2, the primary is b, and c has lost its power.
+  - interval: 1m
+    input_series:
+      - {series: 'minidote_near_is_primary{instance="a1"}', values: '1x15'}
+      - {series: 'minidote_near_primary{instance="a1", cluster_id="1", primary="a"}', values: '1x15'}
+      - {series: 'minidote_near_member_up{instance="a1", cluster_id="1", member="b"}', values: '1x15'}
+      - {series: 'minidote_near_member_up{instance="a1", cluster_id="1", member="c"}', values: '0x15'}
+      - {series: 'minidote_near_is_primary{instance="b1"}', values: '0x15'}
+      - {series: 'minidote_near_primary{instance="b1", cluster_id="1", primary="a"}', values: '1x15'}
+      - {series: 'minidote_near_member_up{instance="b1", cluster_id="1", member="a"}', values: '1x15'}
+      - {series: 'minidote_near_primary{instance="c1", cluster_id="1", primary="c"}', values: '1x15'}
+      - {series: 'minidote_near_is_primary{instance="b2"}', values: '1x15'}
+      - {series: 'minidote_near_primary{instance="b2", cluster_id="2", primary="b"}', values: '1x15'}
+      - {series: 'minidote_near_member_up{instance="b2", cluster_id="2", member="c"}', values: '0x15'}
+      - {series: 'minidote_near_distant_at_site{instance="a1"}', values: '0x15'}
+      - {series: 'minidote_near_distant_at_site{instance="b2"}', values: '1x15'}
+      - {series: 'minidote_near_uncopied_replies_total{instance="a1"}', values: '0 3x14'}
+      - {series: 'minidote_near_uncopied_replies_total{instance="b2"}', values: '0+1x15'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MinidoteGroupSplit
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a1, cluster_id: '1', member: c}
+            exp_annotations:
+              summary: 'The near group of a1 has split: c is a primary, too'
+              description: 'Both run Redis commands, so locks, ids and jobs may be given out twice. Repair the network between them; their writes then merge.'
+      - eval_time: 6m
+        alertname: MinidoteSiteHasSeveralGroups
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b2}
+            exp_annotations:
+              summary: 'Hubs at the site of b2 are not near it'
+              description: 'Their clients do not act on one Redis. Raise peer.near, or correct node.site. minidote status names the hubs.'
+      - eval_time: 13m
+        alertname: MinidoteRepliesWithoutCopy
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b2}
+            exp_annotations:
+              summary: 'b2 keeps answering writes without a second copy'
+              description: 'No follower confirms them in time, so a lost disk would lose writes. Look at the disks of the followers, and at their links.'
+
   # The hub a is filling up, b has room, shop2 has only just gone, and the edge shop3 is offline itself.
   - interval: 1m
     input_series:

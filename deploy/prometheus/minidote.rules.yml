@@ -78,6 +78,31 @@ groups:
           summary: 'Writes at {{ $labels.instance }} keep missing write.timeout'
           description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'
 
+      # A primary has a member that some node names as its primary, too.
+      - alert: MinidoteGroupSplit
+        expr: minidote_near_member_up and on (job, instance) minidote_near_is_primary == 1 and on (cluster_id, member) label_replace(minidote_near_primary, "member", "$1", "primary", "(.+)")
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The near group of {{ $labels.instance }} has split: {{ $labels.member }} is a primary, too'
+          description: 'Both run Redis commands, so locks, ids and jobs may be given out twice. Repair the network between them; their writes then merge.'
+
+      - alert: MinidoteSiteHasSeveralGroups
+        expr: minidote_near_distant_at_site > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Hubs at the site of {{ $labels.instance }} are not near it'
+          description: 'Their clients do not act on one Redis. Raise peer.near, or correct node.site. minidote status names the hubs.'
+
+      - alert: MinidoteRepliesWithoutCopy
+        expr: increase(minidote_near_uncopied_replies_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} keeps answering writes without a second copy'
+          description: 'No follower confirms them in time, so a lost disk would lose writes. Look at the disks of the followers, and at their links.'
+
       - alert: MinidoteStrongNoQuorum
         expr: minidote_strong_quorum == 0 and minidote_strong_patterns > 0 unless minidote_is_edge == 1
         for: 30s

@@ -269,6 +269,26 @@ class ConsoleTest {
     }
 
     @Test
+    void nearGroupsAndTheirTroublesAreShown() {
+        show("/");
+        browser.awaitElement(".advice");
+        var page =
+                browser.evaluate(
+                        """
+                        (async () => {
+                          const status = await (await fetch('/v1/status')).json();
+                          Object.assign(status.near, { members: ['n1', 'n2', 'n3'], primary: 'n2', absent: ['n3'],
+                            distant: [{ members: ['n4', 'n5'], primary: 'n5' }], warning: 'this site has several groups' });
+                          const parts = (await import('./cluster.js')).clusterView({ nodes: new Map([['', status]]) });
+                          return parts.filter(Boolean).map(part => part.textContent).join();
+                        })()
+                        """);
+        assertThat(page)
+                .contains("Act as one Redisn1, n2, n3", "Primaryn2", "n4, n5 with the primary n5")
+                .contains("may have split: n3", "This site has several groups");
+    }
+
+    @Test
     void theLastComparisonAndItsFindingsAreShown() {
         show("/");
         Awaitility.await()

@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.LinkStatus;
 import io.minidote.node.report.Departure;
+import io.minidote.node.report.NearReport;
 import io.minidote.node.report.PeerBacklog;
 import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.StatusReport;
@@ -49,6 +50,7 @@ public record NodeStatistics(
         long malformedMessages,
         Optional<LinkStatus> link,
         SitesReport sites,
+        NearReport near,
         Optional<UplinkReport> uplink,
         Latencies updates,
         Latencies syncs,
@@ -113,6 +115,7 @@ public record NodeStatistics(
                 report.malformed(),
                 report.link(),
                 report.sites(),
+                report.near(),
                 report.uplink(),
                 latencies(gateway.updates()),
                 latencies(loop.writer().syncs()),

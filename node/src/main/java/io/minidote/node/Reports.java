@@ -3,8 +3,10 @@ package io.minidote.node;
 import io.minidote.clock.ReplicaId;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.link.Link;
+import io.minidote.near.NearStatus;
 import io.minidote.node.report.CertificateReport;
 import io.minidote.node.report.FaultsReport;
+import io.minidote.node.report.NearReport;
 import io.minidote.node.report.ShardReport;
 import io.minidote.node.report.ShardStatus;
 import io.minidote.node.report.SitesReport;
@@ -34,6 +36,7 @@ final class Reports {
         for (var peer : replica.peers()) {
             lags.put(peer.replica(), loop.statusReader().behind(replica.persisted(), peer.clock()));
         }
+        var sites = SitesReport.of(replica, loop.statusReader().traffic().totals());
         return new StatusReport(
                 replica,
                 node.serving(),
@@ -57,7 +60,8 @@ final class Reports {
                 new FaultsReport(replica, unnamed(node)),
                 certificates(node),
                 runtime.link.map(here -> here.status()),
-                SitesReport.of(replica, loop.statusReader().traffic().totals()),
+                sites,
+                near(node.nearStatus(), sites),
                 uplink(node, replica),
                 runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
@@ -66,6 +70,36 @@ final class Reports {
                 runtime.storage.folder().isPresent()
                         ? unprotected(runtime.configuration)
                         : List.of()); // in memory there are no ports
+    }
+
+    private static NearReport near(NearStatus near, SitesReport sites) {
+        var role =
+                switch (near.role()) {
+                    case ALONE -> NearReport.Role.NONE;
+                    case PRIMARY -> NearReport.Role.PRIMARY;
+                    case FOLLOWER -> NearReport.Role.FOLLOWER;
+                    case GATHERING, ENDING, SEEKING -> NearReport.Role.CHANGING;
+                    case WITHDRAWN -> NearReport.Role.WITHDRAWN;
+                };
+        var site = sites.sites().of(sites.self());
+        var distantAtSite =
+                sites.members().stream()
+                        .filter(hub -> !site.isEmpty() && sites.sites().of(hub).equals(site))
+                        .map(ReplicaId::name)
+                        .filter(near.distant()::containsKey)
+                        .toList();
+        return new NearReport(
+                role,
+                near.members(),
+                near.primary(),
+                near.via(),
+                near.absent(),
+                near.down(),
+                near.distant(),
+                distantAtSite,
+                near.tunnels(),
+                near.changes(),
+                near.uncopied());
     }
 
     static Optional<UplinkReport> uplink(Node node, Status replica) {

@@ -40,6 +40,13 @@ function* troubles(status) {
   if (status.copies?.shortage) {
     yield ['bad', `Writes are refused: ${status.copies.shortage}`, 'Start the other nodes, or check their disks and the network.'];
   }
+  if (status.near?.absent.length && !status.near.via) {
+    yield ['warn', `The near group may have split: ${status.near.absent.join(', ')} not heard`,
+      'Each side has a primary of its own, and may give out the same lock, id or job. Their writes merge later.'];
+  }
+  if (status.near?.warning) {
+    yield ['warn', `${status.near.warning[0].toUpperCase()}${status.near.warning.slice(1)}`, 'Raise peer.near, or correct node.site.'];
+  }
   if (status.redis_writes_refused) {
     yield ['warn', 'This node refuses writes', 'Redis clients get READONLY, as after minidote export --switch. MINIDOTE.WRITES ON ends that.'];
   }

@@ -36,6 +36,7 @@ export function clusterView(state) {
       h('div', { class: 'head' }, h('h2', {}, all.length > members.length ? 'Hubs' : 'Members'),
         h('span', { class: 'quiet small' }, `cluster ${status.cluster}`)),
       h('div', { class: 'scroll' }, table(state, members))),
+    nearGroups(status.near),
     strongKeys(status.strong),
     matrix(status, members),
     resources(status),
@@ -300,6 +301,18 @@ function compared(comparison) {
   const { seconds_ago: ago, keys, differing_keys: differing, skipped_keys: skipped, absent } = comparison;
   return `${duration(ago)} ago: ${count(differing)} of ${count(keys)} keys differ${skipped ? `, ${count(skipped)} skipped` : ''}`
     + (absent.length ? `, without ${absent.map(short).join(', ')}` : '');
+}
+
+function nearGroups(near) {
+  if (!near || (near.members.length < 2 && near.distant.length === 0)) return null;
+  const primary = near.primary ? `${near.primary}${near.via ? `, reached through ${near.via}` : ''}` : 'none at the moment';
+  const distant = near.distant.map(group => group.members.join(', ') + (group.primary && group.members.length > 1 ? ` with the primary ${group.primary}` : ''));
+  return card('near', 'Near group', [
+    ['Act as one Redis', near.members.join(', ')],
+    ['Primary', primary],
+    ['Relayed connections', count(near.relayed_connections)],
+    ...(distant.length ? [['Distant groups', distant.join('; ')]] : []),
+  ]);
 }
 
 function strongKeys(strong) {

@@ -90,6 +90,7 @@ public final class NodeMetrics {
                     updates(node, metrics);
                     members(node, metrics);
                     EdgeMetrics.report(node, metrics);
+                    NearMetrics.report(node, metrics);
                     copies(node.replica().copies(), metrics);
                     strong(node.replica(), metrics);
                     links(node, metrics);

@@ -73,6 +73,7 @@ public record StatusReport(
         CertificateReport certificates,
         Optional<LinkStatus> link,
         SitesReport sites,
+        NearReport near,
         Optional<UplinkReport> uplink,
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
@@ -322,6 +323,7 @@ public record StatusReport(
         values.put("members", cluster().members());
         values.put("retired_replicas", replica.membership().retired().size());
         values.putAll(sites.values());
+        values.put("near", near.values());
         values.put("upgrade", new UpgradeReport(replica).values());
         values.put("copies", new CopiesReport(replica.copies()).values());
         values.put("strong", strong.values());
@@ -421,6 +423,7 @@ public record StatusReport(
                 lines.put("total_net_repl_output_bytes", linkBytes(LinkStatus.Peer::sentBytes));
             }
             case "minidote" -> {
+                put(lines, "near_", near.info());
                 put(lines, "requests_", requests());
                 put(lines, "incoming_", incoming());
                 put(lines, "states_", states());

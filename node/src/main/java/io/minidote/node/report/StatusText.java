@@ -203,6 +203,7 @@ public final class StatusText {
                 .ifPresentOrElse(
                         uplink -> facts.put("uplink", uplink.line()),
                         () -> facts.putAll(report.sites().facts()));
+        facts.putAll(report.near().facts());
         var edges = report.cluster().edges().lines();
         if (!edges.isEmpty()) {
             facts.put("edges", String.join("\n" + " ".repeat(NAME_WIDTH + 1), edges));
