@@ -165,6 +165,14 @@ final class ClusterCommand implements Callable<Integer> {
                     "Limit each link between two nodes to this rate in each direction, such as 10mbit.")
     private Bandwidth bandwidth = Bandwidth.UNLIMITED;
 
+    @Option(
+            names = "--near",
+            paramLabel = "TIME",
+            description =
+                    "peer.near of all nodes: the round trip up to which they act as one Redis, or off"
+                            + " (default: 5ms).")
+    private @Nullable String near;
+
     static final class BandwidthConverter implements ITypeConverter<Bandwidth> {
         @Override
         public Bandwidth convert(String text) {
@@ -372,6 +380,9 @@ final class ClusterCommand implements Callable<Integer> {
         var settings = new ArrayList<String>();
         if (faults || edges > 0) {
             settings.add("--test-faults");
+        }
+        if (near != null) {
+            settings.add("--peer-near=" + near);
         }
         if (tls) {
             settings.addAll(ClusterCertificate.make(folder.resolve("certificates")).arguments());

@@ -15,7 +15,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows and checks the promises of Minidote on three nodes, and on a fourth that joins them.",
             "",
-            "Three processes start on free ports of this machine, with their data in a temporary"
+            "First, two near nodes act as one Redis. Then three nodes stand for distant sites.",
+            "",
+            "The processes start on free ports of this machine, with their data in a temporary"
                     + " folder. They are cut off from each other, restarted, killed, forgotten, and one loses its"
                     + " disk. After each step the replies to clients are compared with the expected"
                     + " ones. The demo takes one to two minutes, and exits with 0 only if every promise"

@@ -61,6 +61,7 @@ abstract class BudgetScenario {
                                 "128 MiB",
                                 "--log-retention-bytes",
                                 "64 MiB"));
+        settings.add(NodeProcess.NOT_NEAR);
         settings.addAll(List.of(more));
         var small = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m" + compilerOption);
         return NodeProcess.start(place, new Surroundings(small), 1, settings);

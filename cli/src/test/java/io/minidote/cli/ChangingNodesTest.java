@@ -221,7 +221,12 @@ class ChangingNodesTest {
     void aFrozenNodeCatchesUpAndRunsNoWriteThatWasRepeatedElsewhere() throws Exception {
         var other = start(0);
         var place = LocalCluster.place(folder, "n1", ports.get(4), ports.get(1));
-        var frozen = NodeProcess.start(place, Surroundings.USUAL, 4, List.of("--nodes", members));
+        var frozen =
+                NodeProcess.start(
+                        place,
+                        Surroundings.USUAL,
+                        4,
+                        List.of("--nodes", members, NodeProcess.NOT_NEAR));
         try {
             frozen.awaitServing(SOON);
             try (var writer = frozen.connect(SOON);

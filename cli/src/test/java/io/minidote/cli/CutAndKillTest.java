@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,9 @@ class CutAndKillTest {
             throws Exception {
         var ports = FreePorts.find(6);
         var places = LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6));
-        try (var cluster = LocalCluster.start(places, List.of("--test-faults"), () -> {})) {
+        try (var cluster =
+                LocalCluster.start(
+                        places, List.of("--test-faults", NodeProcess.NOT_NEAR), () -> {})) {
             cluster.awaitServing();
             try (var near = connect(cluster, 0);
                     var far = connect(cluster, 2)) {

@@ -37,6 +37,7 @@ class DistantClusterTest {
                                     "cluster",
                                     "--nodes=3",
                                     "--sites=2",
+                                    "--near=off",
                                     "--round-trip=250ms",
                                     "--bandwidth=0.5mbit",
                                     "--redis-port=" + redis,

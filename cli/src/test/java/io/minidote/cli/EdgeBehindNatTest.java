@@ -134,6 +134,7 @@ class EdgeBehindNatTest {
                         folder.resolve(name + shift + ".log"));
         var tls = folder.resolve("tls").resolve(name);
         var settings = new ArrayList<>(List.of(flags));
+        settings.add(NodeProcess.NOT_NEAR);
         settings.add("--peer-tls-certificate=" + tls.resolve("node.pem"));
         settings.add("--peer-tls-key=" + tls.resolve("node.key"));
         settings.add("--peer-tls-ca=" + tls.resolve("ca.pem"));

@@ -44,7 +44,12 @@ class FaultyMemberTest {
         try (var cluster =
                 LocalCluster.start(
                         places,
-                        List.of("--log-segment-bytes", "17MiB", "--compare-every", "1s"),
+                        List.of(
+                                "--log-segment-bytes",
+                                "17MiB",
+                                "--compare-every",
+                                "1s",
+                                NodeProcess.NOT_NEAR),
                         () -> {})) {
             cluster.awaitServing();
             var first = cluster.node(0);

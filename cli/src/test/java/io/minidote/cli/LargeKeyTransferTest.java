@@ -46,7 +46,9 @@ class LargeKeyTransferTest {
 
     private NodeProcess start(NodePlace place, String... settings) throws IOException {
         var small = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m -XX:TieredStopAtLevel=1");
-        nodes.add(NodeProcess.start(place, new Surroundings(small), 1, List.of(settings)));
+        var all = new ArrayList<>(List.of(settings));
+        all.add(NodeProcess.NOT_NEAR);
+        nodes.add(NodeProcess.start(place, new Surroundings(small), 1, all));
         return nodes.getLast();
     }
 

@@ -44,6 +44,8 @@ class LargeValuesTest {
                                 nodes,
                                 Setting.DATA_DIR.key(),
                                 folder.resolve(name).toString(),
+                                Setting.PEER_NEAR.key(),
+                                "off",
                                 Setting.REDIS_PORT.key(),
                                 "0")));
     }

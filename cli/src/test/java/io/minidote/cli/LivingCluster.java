@@ -29,7 +29,11 @@ abstract class LivingCluster {
         cluster =
                 LocalCluster.start(
                         LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6)),
-                        List.of("--log-segment-bytes", "17MiB", "--test-faults"),
+                        List.of(
+                                "--log-segment-bytes",
+                                "17MiB",
+                                "--test-faults",
+                                NodeProcess.NOT_NEAR),
                         () -> {});
         cluster.awaitServing();
     }

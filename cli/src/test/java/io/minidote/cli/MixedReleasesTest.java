@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,7 @@ class MixedReleasesTest {
         awaitOneEntryOfTheLastNode();
         upgrade(LAST);
         awaitNewFormats();
+        awaitOneGroup();
         awaitOneEntryOfTheLastNode();
         everyNodeSeesWhatEachWrites();
         eachNodeDrawsTheNextNumber();
@@ -255,7 +257,9 @@ class MixedReleasesTest {
                         "60s",
                         "log.segment.bytes",
                         "64MiB"); // the default: the samples have large values
-        upgraded.put(index, NodeInTest.serving(place.data(), settings));
+        var near = new HashMap<>(settings);
+        near.putAll(NodeInTest.NEAR);
+        upgraded.put(index, NodeInTest.serving(place.data(), near));
         members.add(index);
         awaitWrites();
         everyNodeSeesWhatEachWrites();
@@ -304,6 +308,22 @@ class MixedReleasesTest {
     private void awaitWrites() {
         enough = acknowledged.size() + WRITES;
         await().pollInterval(PAUSE).atMost(SOON).until(() -> acknowledged.size() >= enough);
+    }
+
+    /// The nodes are near, and act as one Redis from the new format level on.
+    private void awaitOneGroup() {
+        await().pollInterval(PAUSE)
+                .atMost(SOON)
+                .untilAsserted(() -> {
+                    var primaries = new HashSet<String>();
+                    for (var at : members) {
+                        var status = call(at, "MINIDOTE.ADMIN", "status", "--json").text();
+                        var near = JsonMapper.shared().readTree(status).required("near");
+                        assertThat(near.required("members").size()).isEqualTo(NODES);
+                        primaries.add(near.path("primary").asString(""));
+                    }
+                    assertThat(primaries).hasSize(1).doesNotContain("");
+                });
     }
 
     private void awaitNewFormats() {

@@ -8,6 +8,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
 import io.minidote.node.Configuration;
+import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,10 @@ import java.util.TreeMap;
 record NodeInTest(Server server) implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    /// The setting with which a node takes part in a group of near hubs, as it does by default.
+    static final Map<String, String> NEAR =
+            Map.of(Setting.PEER_NEAR.key(), Configuration.defaults().text(Setting.PEER_NEAR));
 
     /// Starts a node, and waits until it serves. By default it has free ports and no HTTP door.
     static NodeInTest serving(Path data, Map<String, String> settings) throws IOException {
@@ -41,11 +46,13 @@ record NodeInTest(Server server) implements AutoCloseable {
     }
 
     /// The settings of a test's node. Unless they name a size, its log has small segments: a start
-    /// fills two with zeros, and at the default size that is most of its work.
+    /// fills two with zeros, and at the default size that is most of its work. Unless they have
+    /// [#NEAR], it runs the commands of its own clients, as at a distant site.
     static Configuration configuration(Path folder, Map<String, String> settings)
             throws IOException {
         var all = new TreeMap<>(settings);
         all.putIfAbsent("log.segment.bytes", "17MiB");
+        all.putIfAbsent("peer.near", "off");
         return Configuration.load(folder, Optional.empty(), Map.of(), all);
     }
 

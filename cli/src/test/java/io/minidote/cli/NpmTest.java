@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
 import io.minidote.programs.Program;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class NpmTest {
         cluster =
                 LocalCluster.start(
                         LocalCluster.places(folder, ports.subList(0, 2), ports.subList(2, 4)),
-                        List.of("--test-faults"),
+                        List.of("--test-faults", NodeProcess.NOT_NEAR),
                         () -> {});
         install(); // while the nodes start
         cluster.awaitServing();

@@ -131,6 +131,7 @@ class ProductionTest {
         all.put("shard.name", "s" + (shard + 1));
         all.put("shard.map", shards.map(this::balancer));
         all.put("log.segment.bytes", "17MiB");
+        all.putAll(NodeInTest.NEAR);
         return all;
     }
 

@@ -94,6 +94,7 @@ class RestoreTest {
         settings.put("limit.value", "" + LARGEST_VALUE);
         settings.put("limit.client-output", "256KiB");
         settings.put("test.faults", "true");
+        settings.put("peer.near", "off");
         return Server.open(Configuration.load(folder, Optional.empty(), Map.of(), settings));
     }
 

@@ -114,7 +114,8 @@ class ShardFailoverTest {
                         "--shard-map",
                         shards.map(this::proxyPort),
                         "--memory-max",
-                        "" + MEMORY_MAX));
+                        "" + MEMORY_MAX,
+                        NodeProcess.NOT_NEAR));
     }
 
     @Test

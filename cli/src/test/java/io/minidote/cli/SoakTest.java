@@ -51,6 +51,7 @@ class SoakTest {
     private static final List<String> SETTINGS =
             List.of(
                     "--test-faults",
+                    NodeProcess.NOT_NEAR,
                     "--limit-value=256KiB",
                     "--limit-transaction=512KiB",
                     "--log-segment-bytes=1MiB",

@@ -6,6 +6,7 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ record StrongCluster(LocalCluster nodes) implements AutoCloseable {
         return new StrongCluster(
                 LocalCluster.start(
                         LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6)),
-                        List.of("--test-faults"),
+                        List.of("--test-faults", NodeProcess.NOT_NEAR),
                         () -> {}));
     }
 

@@ -35,6 +35,7 @@ class TortureTest {
     @TempDir private Path folder;
 
     private final StringWriter said = new StringWriter();
+    private boolean areNear;
 
     /// The seed plans each of the faults once in this short time, and cuts every node off.
     @Test
@@ -46,6 +47,18 @@ class TortureTest {
     @OnlyLong
     void longRunWithTlsKeepsEveryPromise() throws Exception {
         holdsWithoutPrivileges(5, Duration.ofSeconds(18));
+    }
+
+    @Test
+    @OnlyLong
+    void nearHubsActAsOneRedisThroughFailures() throws Exception {
+        areNear = true;
+        var kinds = Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.RESTART, FaultKind.WIPE);
+
+        var held = run(5, Duration.ofSeconds(20), 3, kinds, new PublishedRules());
+
+        assertThat(held).as("%s", said).isTrue();
+        assertThat(said.toString()).contains("✓ P17 one Redis", "✓ P8 available");
     }
 
     @Test
@@ -142,6 +155,7 @@ class TortureTest {
                         0,
                         0,
                         4,
+                        areNear,
                         kinds,
                         !privileged,
                         false,

@@ -55,6 +55,7 @@ class TransfersTest {
                         LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6)),
                         List.of(
                                 "--test-faults",
+                                NodeProcess.NOT_NEAR,
                                 "--limit-transaction=256KiB",
                                 "--limit-tail=256KiB",
                                 "--log-segment-bytes=1MiB",

@@ -45,7 +45,7 @@ abstract class TroubledPeers {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        var settings = new ArrayList<>(List.of("--test-faults"));
+        var settings = new ArrayList<>(List.of("--test-faults", NodeProcess.NOT_NEAR));
         settings.addAll(settings(folder));
         var ports = FreePorts.find(6);
         cluster =

@@ -44,7 +44,9 @@ class WarmUpTest {
         var ports = FreePorts.find(2);
         var place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
         var options = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=1g -XX:TieredStopAtLevel=1");
-        nodes.add(NodeProcess.start(place, new Surroundings(options), 1, List.of(settings)));
+        var all = new ArrayList<>(List.of(settings));
+        all.add(NodeProcess.NOT_NEAR);
+        nodes.add(NodeProcess.start(place, new Surroundings(options), 1, all));
         return nodes.getLast();
     }
 

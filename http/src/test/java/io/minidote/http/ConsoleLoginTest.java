@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
 import io.minidote.codec.ClockText;
+import io.minidote.node.Configuration;
+import io.minidote.node.Setting;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +39,8 @@ class ConsoleLoginTest {
 
     @BeforeAll
     static void open() throws IOException {
-        nodes = Minidote.inMemory(List.of("n1", "n2"));
+        var distant = Configuration.defaults().with(Setting.PEER_NEAR, Optional.empty());
+        nodes = Minidote.inMemory(List.of("n1", "n2"), distant);
         first = ProtectedNode.of(nodes.get(0).node());
         second = ProtectedNode.of(nodes.get(1).node());
         var ports = ConsoleTest.freePorts(3);

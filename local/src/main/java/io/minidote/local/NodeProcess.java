@@ -22,6 +22,10 @@ public final class NodeProcess {
     /// The option that has a child stop when its parent is gone. It is for us, not for people.
     public static final String STOP_WITH_PARENT = "--stop-with-parent";
 
+    /// The option with which a node runs the commands of its own clients, as at a distant site. By
+    /// default the nodes of one machine are near, and act as one Redis.
+    public static final String NOT_NEAR = "--peer-near=off";
+
     /// What [#probe] gives for a node that does not answer at all.
     public static final String NOBODY_LISTENS = "nobody listens";
 

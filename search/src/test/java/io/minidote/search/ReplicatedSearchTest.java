@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
+import io.minidote.node.Configuration;
+import io.minidote.node.Setting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +27,8 @@ class ReplicatedSearchTest {
 
     @BeforeEach
     void start() throws IOException {
-        for (var replica : Minidote.inMemory(List.of("a", "b", "c"))) {
+        var distant = Configuration.defaults().with(Setting.PEER_NEAR, Optional.empty());
+        for (var replica : Minidote.inMemory(List.of("a", "b", "c"), distant)) {
             sites.add(new Site(replica));
         }
     }

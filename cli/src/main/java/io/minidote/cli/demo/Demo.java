@@ -3,6 +3,7 @@ package io.minidote.cli.demo;
 import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -10,10 +11,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// Runs the demo: starts three nodes, shows all findings one after the other, and cleans up.
+/// Runs the demo: starts nodes, shows all findings one after the other, and cleans up.
 public final class Demo {
 
-    private static final int REPLICAS = 3;
+    /// A cluster of the demo.
+    ///
+    /// @param folder for its nodes, within that of the demo
+    private record Setup(String title, String folder, int nodes, List<String> settings) {
+
+        static final Setup NEAR = new Setup("near nodes", "near", 2, List.of());
+
+        static final Setup SITES =
+                new Setup(
+                        "replicas that act as distant sites (peer.near = off)",
+                        "",
+                        3,
+                        List.of("--test-faults", NodeProcess.NOT_NEAR));
+    }
 
     private final PrintWriter out;
     private final int updates;
@@ -56,45 +70,66 @@ public final class Demo {
 
     private boolean run(Path folder) throws IOException, InterruptedException {
         var began = Instant.now();
-        var ports = FreePorts.find(2 * REPLICAS);
+        var findings =
+                List.of(
+                        new ConcurrentUpdatesConverge(),
+                        new UpdatesAreSeenWhole(),
+                        new ClocksCarryOver(),
+                        new CutsHeal(updates),
+                        new RestartsGoUnnoticed(),
+                        new AcknowledgedSurvivesKill(),
+                        new WipedComesBackWhole(),
+                        new NodesJoin(),
+                        new NamesAreUsedAgain(),
+                        new ForgottenComeBack(),
+                        new LocksHaveOneHolder(),
+                        new EdgesWorkOffline());
+        var held = show(folder, Setup.NEAR, 0, List.of(new NearNodesActAsOne()));
+        if (held == 1) {
+            held += show(folder, Setup.SITES, held, findings);
+        }
+        var all = 1 + findings.size();
+        if (held < all) {
+            say("%d of %d held; the others were not checked", held, all);
+            return false;
+        }
+        say("all %d held, in %s", all, since(began));
+        return true;
+    }
+
+    /// Starts a cluster, and shows findings on it until one fails.
+    ///
+    /// @param before the number of earlier findings
+    /// @return the number of those that held
+    private int show(Path folder, Setup setup, int before, List<? extends Finding> findings)
+            throws IOException, InterruptedException {
+        var began = Instant.now();
+        var own = folder.resolve(setup.folder());
+        var ports = FreePorts.find(2 * setup.nodes());
         var places =
                 LocalCluster.places(
-                        folder, ports.subList(0, REPLICAS), ports.subList(REPLICAS, ports.size()));
+                        own,
+                        ports.subList(0, setup.nodes()),
+                        ports.subList(setup.nodes(), ports.size()));
         try (var cluster =
-                LocalCluster.start(places, List.of("--test-faults"), () -> leave(folder, true))) {
+                LocalCluster.start(places, setup.settings(), () -> leave(folder, true))) {
             cluster.awaitServing();
             say(
-                    "%d replicas serve after %s: %s",
-                    REPLICAS,
+                    "%d %s serve after %s: %s",
+                    setup.nodes(),
+                    setup.title(),
                     since(began),
                     String.join(
                             ", ",
                             places.stream()
                                     .map(place -> place.name() + " on port " + place.redisPort())
                                     .toList()));
-            var stage = new Stage(cluster, folder);
-            var findings =
-                    List.of(
-                            new ConcurrentUpdatesConverge(),
-                            new UpdatesAreSeenWhole(),
-                            new ClocksCarryOver(),
-                            new CutsHeal(updates),
-                            new RestartsGoUnnoticed(),
-                            new AcknowledgedSurvivesKill(),
-                            new WipedComesBackWhole(),
-                            new NodesJoin(),
-                            new NamesAreUsedAgain(),
-                            new ForgottenComeBack(),
-                            new LocksHaveOneHolder(),
-                            new EdgesWorkOffline());
-            for (var i = 0; i < findings.size(); i++) {
-                if (!show(i + 1, findings.get(i), stage)) {
-                    say("%d of %d held; the others were not checked", i, findings.size());
-                    return false;
-                }
+            var stage = new Stage(cluster, own);
+            var held = 0;
+            while (held < findings.size() && show(before + held + 1, findings.get(held), stage)) {
+                held++;
             }
-            say("all %d held, in %s", findings.size(), since(began));
-            return true;
+            return held;
         }
     }
 

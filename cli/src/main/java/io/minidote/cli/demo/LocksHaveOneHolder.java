@@ -20,6 +20,11 @@ record LocksHaveOneHolder() implements Finding {
     @Override
     public String show(Stage stage) throws Exception {
         stage.call(0, "MINIDOTE.ADMIN", "strong", "add", "lock:*");
+        return compete(stage);
+    }
+
+    /// Demands that each lock is granted once.
+    static String compete(Stage stage) throws Exception {
         var rivals = new ArrayList<Callable<List<Integer>>>();
         for (var i = 0; i < stage.size(); i++) {
             var index = i;

@@ -83,6 +83,7 @@ final class SmallNode {
     SmallNode(Path folder, String name, Size size) throws IOException {
         settings.add("--memory-total=" + size.mebibytes + "MiB");
         settings.add("--test-faults=true");
+        settings.add(NodeProcess.NOT_NEAR);
         settings.addAll(size.settings);
         options = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=" + size.mebibytes + "m" + size.compilerOption();
         var ports = FreePorts.find(2);

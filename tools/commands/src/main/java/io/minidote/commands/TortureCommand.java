@@ -125,6 +125,13 @@ public final class TortureCommand implements PluginCommand {
     private List<String> faults = List.of();
 
     @Option(
+            names = "--near",
+            description =
+                    "Let the hubs act as one Redis, as near hubs do by default. Otherwise each runs the"
+                            + " commands of its own clients, as distant ones do.")
+    private boolean near;
+
+    @Option(
             names = "--no-strong",
             description = "Use no strong keys. Otherwise as many further clients write them.")
     private boolean noStrong;
@@ -169,6 +176,7 @@ public final class TortureCommand implements PluginCommand {
                         edges,
                         sites,
                         clients,
+                        near,
                         kinds(),
                         !noStrong,
                         full,

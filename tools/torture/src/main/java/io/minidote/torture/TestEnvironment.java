@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -80,10 +81,13 @@ final class TestEnvironment implements AutoCloseable {
     static TestEnvironment make(
             NodeNames cast, Machine machine, Path folder, TortureOptions options, boolean slows)
             throws IOException, InterruptedException {
-        var settings =
-                options.tls()
-                        ? ClusterCertificate.make(folder.resolve("certificates")).settings()
-                        : Map.<String, String>of();
+        var settings = new TreeMap<String, String>();
+        if (options.tls()) {
+            settings.putAll(ClusterCertificate.make(folder.resolve("certificates")).settings());
+        }
+        if (!options.near()) {
+            settings.put("peer.near", "off");
+        }
         var network =
                 machine.can(Ability.NETWORKS)
                         ? Namespaces.make(cast.outside(), cast.embedded())
@@ -99,7 +103,7 @@ final class TestEnvironment implements AutoCloseable {
                         disks,
                         clocks,
                         new Tracers(nodes),
-                        new ClientGates(),
+                        new ClientGates(options.near()),
                         new LostVoters());
         return new TestEnvironment(network, arena, folder);
     }

@@ -19,6 +19,7 @@ import io.minidote.torture.fault.Schedule;
 import io.minidote.torture.verdict.Agreement;
 import io.minidote.torture.verdict.Availability;
 import io.minidote.torture.verdict.Judge;
+import io.minidote.torture.verdict.OneRedis;
 import io.minidote.torture.verdict.Report;
 import io.minidote.torture.verdict.ResourceUsage;
 import io.minidote.torture.verdict.SearchComparison;
@@ -248,12 +249,24 @@ public final class Torture {
             all.add(
                     new ResourceSampler(
                             site.arena(), site.embedded().node(), recorder::now, usage));
+            var numbers = new OneRedis();
+            if (options.near()) {
+                all.add(new NearLoad(site.arena(), recorder::now, numbers));
+            }
             all.addAll(background);
             live(all, nemesis, recorder);
             report.add(usage);
             report.struck(nemesis.struck());
             report.add(
-                    Availability.judge(cast, nemesis.struck(), recorder.asked(), options.full()));
+                    Availability.judge(
+                            cast,
+                            nemesis.struck(),
+                            recorder.asked(),
+                            options.full(),
+                            options.near()));
+            if (options.near()) {
+                report.add(numbers.judge(nemesis.struck()));
+            }
             report.add(durable(nemesis));
             report.add(searches.judge());
             heal(site, recorder, report);

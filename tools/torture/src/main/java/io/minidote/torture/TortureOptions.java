@@ -14,6 +14,7 @@ import java.util.Set;
 ///   and leaves
 /// @param edges the number of further processes that are edges
 /// @param sites the number of sites among which all nodes are divided; 0 for none
+/// @param near whether the hub processes act as one Redis; otherwise each runs its own commands
 /// @param kinds the faults that may happen, if the machine can produce them
 /// @param strong whether as many further clients write strong keys
 /// @param full whether the node processes have 512 MiB, and are kept nearly full
@@ -28,6 +29,7 @@ public record TortureOptions(
         int edges,
         int sites,
         int clients,
+        boolean near,
         Set<FaultKind> kinds,
         boolean strong,
         boolean full,

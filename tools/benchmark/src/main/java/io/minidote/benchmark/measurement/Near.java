@@ -31,7 +31,7 @@ public record Near() implements Measurement {
 
     static final int SERVERS = 3;
 
-    private static final Minidote GROUP = new Minidote("Minidote", List.of());
+    private static final Minidote GROUP = new Minidote("Minidote", List.of("--peer-near=5ms"));
     private static final Minidote APART =
             new Minidote("peer.near = off", List.of("--peer-near=off"));
     private static final int CONNECTIONS = 50;

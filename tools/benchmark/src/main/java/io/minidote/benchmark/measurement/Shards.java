@@ -14,6 +14,7 @@ import io.minidote.client.InfoFields;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
 import io.minidote.shard.Slots;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,8 +55,9 @@ public record Shards() implements Measurement {
             return new Database(
                     name,
                     shards == 0
-                            ? LocalCluster.start(places, List.of(), () -> {})
-                            : LocalCluster.startShards(groups, List.of(), () -> {}));
+                            ? LocalCluster.start(places, List.of(NodeProcess.NOT_NEAR), () -> {})
+                            : LocalCluster.startShards(
+                                    groups, List.of(NodeProcess.NOT_NEAR), () -> {}));
         }
 
         int port(int node) {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// This very build, with default settings unless stated otherwise; every update is synced before it
-/// is answered.
+/// is answered. Its nodes stand for sites, so each runs the commands of its own clients, unless the
+/// settings have `--peer-near`.
 ///
 /// @param settings arguments of `serve`
 public record Minidote(String name, List<String> settings) implements Contender {
@@ -51,7 +52,11 @@ public record Minidote(String name, List<String> settings) implements Contender 
         for (var place : places) {
             peers.add("%s@%s:%d".formatted(place.name(), place.host(), route.to(place.peerPort())));
         }
-        return new Nodes(name(), folder, LocalCluster.start(places, peers, settings, () -> {}));
+        var all = new ArrayList<>(settings);
+        if (settings.stream().noneMatch(it -> it.startsWith("--peer-near"))) {
+            all.add(NodeProcess.NOT_NEAR);
+        }
+        return new Nodes(name(), folder, LocalCluster.start(places, peers, all, () -> {}));
     }
 
     record Nodes(String name, Path folder, LocalCluster cluster) implements Started {

@@ -3,6 +3,7 @@ package io.minidote.benchmark.system;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
+import io.minidote.local.NodeProcess;
 import io.minidote.local.SlowLinks;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,7 +58,7 @@ public record NodesAtSites(SlowLinks links, int perSite) implements Contender {
                 LocalCluster.start(
                         places,
                         i -> List.of("--node-site", site(i)),
-                        List.of("--nodes", String.join(",", peers)),
+                        List.of("--nodes", String.join(",", peers), NodeProcess.NOT_NEAR),
                         () -> {});
         return new Minidote.Nodes(name(), folder, cluster);
     }

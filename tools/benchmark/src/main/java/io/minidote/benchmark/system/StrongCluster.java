@@ -4,6 +4,7 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodeProcess;
 import io.minidote.local.SlowLinks;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,9 @@ public final class StrongCluster implements Arbiter {
             peers.add("%s@%s:%d".formatted(place.name(), place.host(), port));
         }
         var started =
-                new StrongCluster(LocalCluster.start(places, peers, List.of(), () -> {}), links);
+                new StrongCluster(
+                        LocalCluster.start(places, peers, List.of(NodeProcess.NOT_NEAR), () -> {}),
+                        links);
         try {
             started.cluster.awaitServing();
             started.administer(0, "add", PREFIX + "*");

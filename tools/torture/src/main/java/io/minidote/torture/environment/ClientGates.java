@@ -13,11 +13,19 @@ public final class ClientGates {
     private final Map<String, Integer> inside = new TreeMap<>();
     private final Set<String> closed = new TreeSet<>();
 
+    private final boolean areRelayed;
+    private int holds;
+
+    /// @param areRelayed whether a node may run the commands of the clients of any other
+    public ClientGates(boolean areRelayed) {
+        this.areRelayed = areRelayed;
+    }
+
     /// Enters, if the node is open.
     ///
     /// @return whether the client has entered and has to [#leave]
     public synchronized boolean enter(String node) {
-        if (closed.contains(node)) {
+        if (closed.contains(node) || areRelayed && holds > 0) {
             return false;
         }
         inside.merge(node, 1, Integer::sum);
@@ -29,13 +37,17 @@ public final class ClientGates {
         notifyAll();
     }
 
-    /// Admits no more clients, and waits until all have left.
+    /// Admits no more clients, and waits until all have left. If clients are relayed, that holds
+    /// for all nodes until [#release].
     ///
     /// @return whether all have left within `patience`
     synchronized boolean close(String node, Duration patience) throws InterruptedException {
         closed.add(node);
+        holds++;
         var until = Instant.now().plus(patience);
-        while (inside.getOrDefault(node, 0) > 0) {
+        while (areRelayed
+                ? inside.values().stream().anyMatch(clients -> clients > 0)
+                : inside.getOrDefault(node, 0) > 0) {
             var left = Duration.between(Instant.now(), until).toMillis();
             if (left <= 0) {
                 return false;
@@ -43,6 +55,11 @@ public final class ClientGates {
             wait(left);
         }
         return true;
+    }
+
+    /// Opens the other nodes after a [#close].
+    synchronized void release() {
+        holds--;
     }
 
     synchronized boolean isOpen(String node) {

@@ -33,17 +33,23 @@ public record FaultTarget(
     /// lose its disk.
     private static final String HAVING_ALL = "4000";
 
-    /// Closes a node to clients, and waits until another node has all its updates.
+    /// Takes a node from the others: kills it, or cuts it off.
+    public interface Separation {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// Closes a node to clients, waits until another node has all its updates, and separates it.
     ///
     /// @throws NotNow if that takes too long; the node is then open again
-    public void vacate(String node) throws IOException, InterruptedException, NotNow {
+    public void vacate(String node, Separation separation)
+            throws IOException, InterruptedException, NotNow {
         var until = Instant.now().plus(VACATING);
+        // It may be recovering from another fault.
+        while (!serves(node) && Instant.now().isBefore(until)) {
+            Thread.sleep(LOOK_AGAIN);
+        }
         var done = false;
         try {
-            // It may be recovering from another fault.
-            while (!serves(node) && Instant.now().isBefore(until)) {
-                Thread.sleep(LOOK_AGAIN);
-            }
             if (!turnstiles.close(node, LEAVING_CLIENTS)) {
                 throw new NotNow("clients still wait for " + node);
             }
@@ -61,7 +67,9 @@ public record FaultTarget(
                     Thread.sleep(LOOK_AGAIN);
                 }
             }
+            separation.run();
         } finally {
+            turnstiles.release();
             if (!done) {
                 turnstiles.open(node);
             }
@@ -76,6 +84,7 @@ public record FaultTarget(
                 continue;
             }
             try (var connection = other.connect(ASKING)) {
+                connection.call("READONLY"); // its primary must not answer for it
                 if (!(connection.call("MINIDOTE.AFTER", clock, HAVING_ALL)
                         instanceof Reply.Failure)) {
                     return;
@@ -91,6 +100,7 @@ public record FaultTarget(
         var process = nodes.running(node);
         if (process.isPresent()) {
             try (var connection = process.get().connect(ASKING)) {
+                connection.call("READONLY");
                 // After a read, the clock of the connection covers everything that the node shows.
                 connection.call("DBSIZE");
                 if (connection.call("MINIDOTE.CLOCK") instanceof Reply.Text(var clock)) {
@@ -159,11 +169,18 @@ public record FaultTarget(
         }
     }
 
-    /// Whether the node acknowledges an update. The key is one that no client uses.
+    /// Whether the node acknowledges an update of its own. The key is one that no client uses.
     public boolean acknowledges(String node) {
         return nodes.running(node)
+                .filter(FaultTarget::runsCommands)
                 .map(process -> !(process.probe("SET", "nobody's", node) instanceof Reply.Failure))
                 .orElse(false);
+    }
+
+    private static boolean runsCommands(NodeProcess process) {
+        return !(process.probe("INFO", "minidote") instanceof Reply.Text(var info))
+                || info.contains("near_role:none")
+                || info.contains("near_role:primary");
     }
 
     /// Removes a node from the cluster by the command `leave`.
@@ -199,11 +216,10 @@ public record FaultTarget(
     public boolean forget(String node) throws IOException, InterruptedException {
         if (nodes.running(node).isPresent()) {
             try {
-                vacate(node);
+                vacate(node, () -> nodes.kill(node));
             } catch (NotNow _) {
                 return false;
             }
-            nodes.kill(node);
             disks.wipe(node);
             turnstiles.open(node);
         }

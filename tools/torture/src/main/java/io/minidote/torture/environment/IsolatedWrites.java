@@ -67,6 +67,8 @@ public final class IsolatedWrites {
     public List<String> lacking(NodePlace at, String listed) throws IOException {
         var lacking = new ArrayList<String>();
         try (var connection = connect(at)) {
+            connection.call("READONLY"); // its primary must not answer for it
+
             for (var write : acknowledged) {
                 var read = words(write.kind().read(), write);
                 var reply = connection.call(read);

@@ -53,8 +53,7 @@ record ForgetAndReturn(String node, Optional<Duration> killAfter) implements Fau
 
     @Override
     public void begin(FaultTarget arena) throws IOException, InterruptedException, NotNow {
-        arena.vacate(node);
-        arena.links().isolate(node);
+        arena.vacate(node, () -> arena.links().isolate(node));
     }
 
     @Override

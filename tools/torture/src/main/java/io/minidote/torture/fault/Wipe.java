@@ -29,8 +29,7 @@ public record Wipe(String node) implements Fault {
 
     @Override
     public void begin(FaultTarget arena) throws IOException, InterruptedException, NotNow {
-        arena.vacate(node);
-        arena.nodes().kill(node);
+        arena.vacate(node, () -> arena.nodes().kill(node));
         arena.disks().wipe(node);
     }
 

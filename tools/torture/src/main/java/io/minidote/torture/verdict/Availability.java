@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /// Checks that every node replied when it was able to (P8).
 ///
@@ -18,6 +19,9 @@ import java.util.List;
 ///
 /// A full node may also answer `LOADING` from the beginning of a merge in place until it serves
 /// again.
+///
+/// Near hubs depend on their primary. After a fault of any process or link they may close a
+/// connection, but not let it time out. They share the troubles of each other's disks.
 ///
 /// The limit is the timeout of the client.
 public final class Availability {
@@ -29,21 +33,30 @@ public final class Availability {
     /// The longest pause for a merge in place and the catch-up after it.
     private static final Duration MERGING = Duration.ofSeconds(60);
 
+    private static final Set<FaultKind> OF_DISKS = Set.of(FaultKind.SLOW_DISK, FaultKind.FULL_DISK);
+
     private final NodeNames cast;
     private final List<FaultRecord> struck;
+    private final boolean areNear;
     private long looks;
     private long alone;
     private final List<String> findings = new ArrayList<>();
 
-    private Availability(NodeNames cast, List<FaultRecord> struck) {
+    private Availability(NodeNames cast, List<FaultRecord> struck, boolean areNear) {
+        this.areNear = areNear;
         this.cast = cast;
         this.struck = struck;
     }
 
     /// @param areFull whether the nodes lack memory for a second state
+    /// @param areNear whether the hub processes act as one Redis
     public static Verdict judge(
-            NodeNames cast, List<FaultRecord> struck, List<Asked> asked, boolean areFull) {
-        var judge = new Availability(cast, struck);
+            NodeNames cast,
+            List<FaultRecord> struck,
+            List<Asked> asked,
+            boolean areFull,
+            boolean areNear) {
+        var judge = new Availability(cast, struck, areNear);
         for (var node : cast.steady()) {
             var requests =
                     asked.stream()
@@ -87,7 +100,7 @@ public final class Availability {
                         .toList();
         var latestServed = Duration.ZERO;
         for (var one : asked) {
-            var owes = owes(one, latestServed, own);
+            var owes = owes(one, latestServed, own) && !isExcusedByPrimary(one);
             if (one.answered() && one.from().compareTo(latestServed) > 0) {
                 latestServed = one.from();
             }
@@ -117,6 +130,20 @@ public final class Availability {
                         fault.overlaps(asked.from().minus(SETTLING), asked.to())
                                 || fault.to().compareTo(asked.from()) <= 0
                                         && latestServed.compareTo(fault.to()) <= 0);
+    }
+
+    private boolean isExcusedByPrimary(Asked asked) {
+        if (asked.answered() || !areNear || !cast.hubProcesses().contains(asked.node())) {
+            return false;
+        }
+        var isClosed =
+                asked.trouble().startsWith("no answer") && !asked.trouble().contains("timed out");
+        return struck.stream()
+                .filter(one -> one.overlaps(asked.from().minus(SETTLING), asked.to()))
+                .map(one -> one.fault().kind())
+                .anyMatch(kind ->
+                        OF_DISKS.contains(kind)
+                                || isClosed && kind.track() != FaultKind.Track.CLOCKS);
     }
 
     private boolean isCutOff(Asked asked) {

@@ -67,7 +67,12 @@ enum Promise {
             "one stop, start and loss after the repair",
             Set.of(),
             MovingCounter.FAILOVER),
-    COPIES(MovingCounter.COPIES, "one loss after the repair", Set.of(), MovingCounter.COPIES);
+    COPIES(MovingCounter.COPIES, "one loss after the repair", Set.of(), MovingCounter.COPIES),
+    ONE_REDIS(
+            OneRedis.NAME,
+            "only with --near; broken links are not judged",
+            Set.of(),
+            OneRedis.NAME);
 
     private final String title;
     private final String remark;

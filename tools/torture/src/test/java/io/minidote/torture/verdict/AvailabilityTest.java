@@ -92,16 +92,34 @@ class AvailabilityTest {
                         asked(9, 10, loading),
                         asked(11, 12, merging),
                         asked(80, 81, merging));
-        assertThat(Availability.judge(CAST, List.of(), asked, true).findings())
+        assertThat(Availability.judge(CAST, List.of(), asked, true, false).findings())
                 .containsExactly(
                         "n1, asked at 5.0 s: no answer",
                         "n1, asked at 9.0 s: " + loading,
                         "n1, asked at 80.0 s: " + merging);
-        assertThat(Availability.judge(CAST, List.of(), asked, false).findings()).hasSize(6);
+        assertThat(Availability.judge(CAST, List.of(), asked, false, false).findings()).hasSize(6);
+    }
+
+    @Test
+    void aNearHubMayCloseAConnectionAfterAFaultOfAnother() {
+        var asked =
+                List.of(
+                        asked(10, 11, "no answer: closed"),
+                        asked(11, 18, "no answer: Read timed out"),
+                        asked(12, 19, "refused with BUSY"),
+                        asked(30, 31, "no answer: closed"));
+        var struck = List.of(killed("n2", 10, 15));
+
+        assertThat(Availability.judge(CAST, struck, asked, false, true).findings())
+                .containsExactly(
+                        "n1, asked at 11.0 s: no answer: Read timed out",
+                        "n1, asked at 12.0 s: refused with BUSY",
+                        "n1, asked at 30.0 s: no answer: closed");
+        assertThat(Availability.judge(CAST, struck, asked, false, false).findings()).hasSize(4);
     }
 
     private static Verdict judge(List<FaultRecord> struck, Asked... asked) {
-        return Availability.judge(CAST, struck, List.of(asked), false);
+        return Availability.judge(CAST, struck, List.of(asked), false, false);
     }
 
     private static Asked asked(int from, int to, String trouble) {
