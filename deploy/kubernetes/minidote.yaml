@@ -37,7 +37,7 @@ apiVersion: v1
 kind: Service
 metadata: { name: minidote }
 spec:
-  sessionAffinity: ClientIP # all connections of a client pod reach the same replica
+  sessionAffinity: ClientIP # a client pod reads its own writes, also by HTTP or with peer.near = off
   sessionAffinityConfig: { clientIP: { timeoutSeconds: 86400 } } # since the pod's last new connection; the maximum
   selector: { app: minidote }
   ports: [{ name: redis, port: 6379 }, { name: http, port: 8080 }]
