@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. A member follows the best claim that it hears, directly or through one member. A primary
 ///    yields to a better claim. So a returning node never displaces a primary with followers.
 /// 2. Without a claim, the fittest member makes one; among equals the first by name.
-/// 3. A claimant serves when all present members follow it, and it has their data.
+/// 3. A claimant serves when all present members follow it, and it has their data. A member does
+///    not leave one gathering claim for another, so two claimants can't both count it.
 /// 4. A member is absent after [#SILENCE], or when its machine refuses connections.
 /// 5. A node that has not greeted for the [#LEASE] resigns: the others may have given it up.
 ///
@@ -37,6 +38,15 @@ public final class Election {
     public static final long LEASE = Duration.ofMillis(2_500).toNanos();
 
     private static final long GREETING = Duration.ofMillis(500).toNanos();
+
+    /// A member forwards only to a primary that it has heard within this time. So it has ceased
+    /// when the others give a silent primary up.
+    private static final long FORWARDING = Duration.ofSeconds(2).toNanos();
+
+    /// All members notice within this time that a process has ended. If one hears it later, only a
+    /// link refuses connections.
+    private static final long NOTICE = Duration.ofSeconds(1).toNanos();
+
     private static final long SHAKY = Duration.ofMinutes(1).toNanos();
 
     /// The consequences of a step that its [#role] does not show.
@@ -69,7 +79,14 @@ public final class Election {
         long heardAt;
 
         boolean isConnected;
+
+        /// From a refused connection until its next greeting.
         boolean isDown;
+
+        long downAt;
+
+        /// Whether the latest connection was refused.
+        boolean refuses;
 
         /// Whether an operator cuts its link, at that member or at this one.
         boolean hasParted;
@@ -167,7 +184,11 @@ public final class Election {
                 member.isCut = false;
             }
             member.isConnected = isConnected.test(name);
-            member.isDown |= !member.isConnected && isDown.test(name);
+            member.refuses = !member.isConnected && isDown.test(name);
+            if (member.refuses && !member.isDown) {
+                member.isDown = true;
+                member.downAt = running;
+            }
         }
     }
 
@@ -258,6 +279,10 @@ public final class Election {
     }
 
     private @Nullable Offer bestOffer() {
+        var rank =
+                Comparator.comparing((Offer offer) -> offer.claim().stage())
+                        .thenComparing(this::gathersThisNode)
+                        .thenComparing(Offer.RANK);
         Offer best = null;
         for (var each : members.entrySet()) {
             var told = each.getValue().told;
@@ -265,18 +290,33 @@ public final class Election {
             if (told != null
                     && claim != null
                     && (claim.node().equals(each.getKey())
-                            || told.forwards() && isOutOfReach(claim.node()))) {
+                            || told.forwards()
+                                    && isOutOfReach(claim.node(), each.getValue().heardAt))) {
                 var offer = new Offer(claim, each.getKey());
-                best = best == null || Offer.RANK.compare(offer, best) > 0 ? offer : best;
+                best = best == null || rank.compare(offer, best) > 0 ? offer : best;
             }
         }
         return best;
     }
 
+    private boolean gathersThisNode(Offer offer) {
+        return offer.claim().stage() == Stage.GATHERING && stance.follows(offer.claim());
+    }
+
     /// Whether a member may be running, although this node does not hear it.
-    private boolean isOutOfReach(String name) {
+    ///
+    /// @param toldAt the time of the greeting that names it, by [#running]
+    private boolean isOutOfReach(String name, long toldAt) {
         var member = members.get(name);
-        return member != null && !isPresent(member) && !member.isDown;
+        return member != null
+                && !isPresent(member)
+                && (!member.isDown || toldAt - member.downAt >= NOTICE);
+    }
+
+    /// Whether a member could make a claim: it follows none, or one that it is about to lose, or
+    /// one that this node hears itself.
+    private boolean isFree(Member member, Stance told) {
+        return told.claim().filter(it -> isOutOfReach(it.node(), member.heardAt)).isEmpty();
     }
 
     private void endIfDue(@Nullable Offer best, Fitness fitness, boolean awaitsCopies) {
@@ -299,7 +339,10 @@ public final class Election {
 
     private boolean hasSuccessor(Fitness fitness) {
         return members.values().stream()
-                .anyMatch(it -> it.told != null && fitness.yieldsTo(it.told.fitness()));
+                .anyMatch(it ->
+                        it.told != null
+                                && fitness.yieldsTo(it.told.fitness())
+                                && isFree(it, it.told));
     }
 
     private void enter(Claim claim, Stage stage) {
@@ -314,7 +357,7 @@ public final class Election {
         }
     }
 
-    /// Whether every present member has greeted, and none without a claim comes before this one.
+    /// Whether every present member has greeted, and no free one comes before this one.
     private boolean isFirst(Fitness fitness) {
         return fitness.isAble()
                 && members.entrySet().stream()
@@ -324,7 +367,7 @@ public final class Election {
                                 return isPresent(each.getValue());
                             }
                             var order = told.fitness().compareTo(fitness);
-                            return told.claim().isEmpty()
+                            return isFree(each.getValue(), told)
                                     && (order < 0
                                             || order == 0 && each.getKey().compareTo(self) < 0);
                         });
@@ -350,11 +393,19 @@ public final class Election {
         return new Stance(
                 run,
                 claim,
-                followed != null
-                        && followed.via().equals(followed.claim().node())
-                        && fitness != Fitness.STOPPING,
+                forwards(fitness),
                 claim.isPresent() && moved != null && moved.is(claim.get()),
                 fitness);
+    }
+
+    /// A stopping node still names a gathering claim, so that a rival behind a cut link yields.
+    private boolean forwards(Fitness fitness) {
+        var gathers = followed != null && followed.claim().stage() == Stage.GATHERING;
+        return (gathers || fitness != Fitness.STOPPING)
+                && copiesFor()
+                        .map(members::get)
+                        .filter(it -> it.isConnected && running - it.heardAt < FORWARDING)
+                        .isPresent();
     }
 
     private void greet(Stance next) {
@@ -440,12 +491,21 @@ public final class Election {
 
     /// The members that may have a primary of their own.
     public List<String> outOfReach() {
-        return members.keySet().stream().filter(this::isOutOfReach).toList();
+        return names(member -> !isPresent(member) && !isStillDown(member));
     }
 
+    /// The members whose processes have ended, or have not greeted since their start.
     public List<String> down() {
+        return names(Election::isStillDown);
+    }
+
+    private static boolean isStillDown(Member member) {
+        return member.refuses || member.isDown && member.isConnected;
+    }
+
+    private List<String> names(Predicate<Member> condition) {
         return members.entrySet().stream()
-                .filter(each -> each.getValue().isDown)
+                .filter(each -> condition.test(each.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -22,7 +22,7 @@ public sealed interface NearMessage {
 
     /// Goes to each member of the group twice a second, and at each change.
     ///
-    /// @param near the hubs that the sender has measured as near
+    /// @param near the hubs that are near the sender
     /// @param clock that of the sender's view
     /// @param asks whether the receiver has to greet at once
     record Greeting(Stance stance, List<String> near, VectorClock clock, boolean asks)

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the order of a hub's step in its group: [Nearness] finds the members, the [Election]
@@ -28,6 +29,8 @@ public final class NearSteps {
 
     /// The same without other members.
     public static final Duration REST = Duration.ofMillis(500);
+
+    private static final long BETWEEN_CHECKS = Duration.ofSeconds(1).toNanos();
 
     /// The node of a member, or its simulation. No method may block.
     public interface Host {
@@ -54,8 +57,9 @@ public final class NearSteps {
         /// Ends the tunnels that use the link to a member.
         void lost(String member);
 
-        /// Ends the tunnels to a member that others have forwarded.
-        void unreachable(String member);
+        /// Sends a piece through each tunnel that passes a third member. No link of this node shows
+        /// that its other end is gone.
+        void checkForwarded();
 
         /// Ends the waits for copies with an unknown result, and the connections of the clients.
         void resigned();
@@ -98,6 +102,7 @@ public final class NearSteps {
     private final Nearness nearness;
     private final Election election;
     private long now;
+    private long checkedAt;
     private SortedSet<String> group = new TreeSet<>();
     private Set<String> followers = Collections.emptySet();
     private @Nullable Claim claim;
@@ -107,6 +112,7 @@ public final class NearSteps {
     public NearSteps(String self, Duration limit, long run, long now, Host host) {
         this.host = host;
         this.now = now;
+        checkedAt = now;
         nearness = new Nearness(self, limit);
         election = new Election(self, run, now, new Consequences());
     }
@@ -171,6 +177,10 @@ public final class NearSteps {
         host.carryOut(decision, now);
         followClaim(decision.lease().role());
         welcome(decision);
+        if (now - checkedAt >= BETWEEN_CHECKS) {
+            checkedAt = now;
+            host.checkForwarded();
+        }
         if (isMeasuring || !election.isCalm()) {
             return HURRY;
         }
@@ -186,10 +196,19 @@ public final class NearSteps {
             return;
         }
         if (next.stage() == Stage.GATHERING) {
-            host.gather(() -> election.moved(next));
+            host.gather(whileFollowed(next, election::moved));
         } else if (role.kind() == Kind.ENDING) {
-            host.settle(() -> election.settled(next));
+            host.settle(whileFollowed(next, election::settled));
         }
+    }
+
+    /// The host may finish its part for an earlier claim after that for the present one.
+    private Runnable whileFollowed(Claim asked, Consumer<Claim> input) {
+        return () -> {
+            if (claim != null && claim.is(asked)) {
+                input.accept(asked);
+            }
+        };
     }
 
     private void welcome(Decision decision) {

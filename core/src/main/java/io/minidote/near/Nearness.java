@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 /// Finds the group of a hub: the hubs that are near it, those that are near these, and so on.
 ///
 /// Load only lengthens round trips. So one short round trip makes a hub near, and only many minutes
-/// of long ones withdraw that. Two hubs are near if either says so. A restarted hub thus learns its
-/// group from the first greeting, whatever it measures.
+/// of long ones withdraw that. A hub that counts this one as a member is near, too, until such
+/// minutes have passed. A restarted hub thus learns its group from the first echo, whatever it
+/// measures.
 ///
 /// All times are nanoseconds since any beginning.
 public final class Nearness {
@@ -39,13 +40,17 @@ public final class Nearness {
         NEAR,
         DISTANT,
 
-        /// It takes part in no group.
-        APART
+        /// It was near, and only a short round trip makes it near again.
+        WITHDRAWN
     }
 
     private static final class Hub {
         Distance distance = Distance.UNKNOWN;
         boolean isConnected;
+
+        /// Whether it takes part in no group. A starting one may not have opened its port yet.
+        boolean isApart;
+
         int samples;
 
         /// Of its appearance, and then of its first connection.
@@ -102,15 +107,20 @@ public final class Nearness {
     }
 
     private static long pause(Hub hub, long now) {
-        return switch (hub.distance) {
-            case UNKNOWN -> isAwaited(hub, now) ? BETWEEN_SAMPLES : BETWEEN_DOUBTFUL;
-            case DISTANT -> hub.samples < DOUBTFUL_SAMPLES ? BETWEEN_DOUBTFUL : BETWEEN_CHECKS;
-            case NEAR, APART -> BETWEEN_CHECKS;
-        };
+        return hub.isApart
+                ? BETWEEN_CHECKS
+                : switch (hub.distance) {
+                    case UNKNOWN -> isAwaited(hub, now) ? BETWEEN_SAMPLES : BETWEEN_DOUBTFUL;
+                    case DISTANT ->
+                            hub.samples < DOUBTFUL_SAMPLES ? BETWEEN_DOUBTFUL : BETWEEN_CHECKS;
+                    case NEAR, WITHDRAWN -> BETWEEN_CHECKS;
+                };
     }
 
     private static boolean isAwaited(Hub hub, long now) {
-        return hub.distance == Distance.UNKNOWN && now - hub.appearedAt < Election.SILENCE;
+        return !hub.isApart
+                && hub.distance == Distance.UNKNOWN
+                && now - hub.appearedAt < Election.SILENCE;
     }
 
     /// Takes the answer to a probe.
@@ -120,68 +130,89 @@ public final class Nearness {
             return;
         }
         hub.primary = echo.primary();
-        if (!echo.takesPart()) {
-            hub.distance = Distance.APART;
-            hub.near = List.of();
+        hub.probeAt = hub.isApart && echo.takesPart() ? now : hub.probeAt;
+        hub.isApart = !echo.takesPart();
+        if (hub.isApart) {
             return;
         }
-        var roundTrip = now - echo.sent();
+        measure(hub, now - echo.sent(), now);
+        if (echo.isMember()) {
+            adopt(hub, now);
+        } else if (hub.distance != Distance.NEAR) {
+            hub.near = List.of(); // it greets no more, so nothing else replaces its list
+        }
+    }
+
+    private void measure(Hub hub, long roundTrip, long now) {
         hub.samples++;
         hub.nearAt = roundTrip / 2 <= limit ? now : hub.nearAt;
         if (roundTrip <= limit) {
             hub.distance = Distance.NEAR;
-        } else if (hub.distance == Distance.NEAR
-                ? now - hub.nearAt >= WITHDRAWAL
-                : hub.samples >= SAMPLES) {
+        } else if (hub.distance == Distance.NEAR && now - hub.nearAt >= WITHDRAWAL) {
+            hub.distance = Distance.WITHDRAWN;
+        } else if (hub.distance == Distance.UNKNOWN && hub.samples >= SAMPLES) {
             hub.distance = Distance.DISTANT;
         }
     }
 
-    /// Takes the hubs that another one has measured as near.
+    /// Keeps the word of a member here, so a group outlasts the restarts of all its hubs under
+    /// load.
+    private static void adopt(Hub hub, long now) {
+        if (hub.distance == Distance.UNKNOWN || hub.distance == Distance.DISTANT) {
+            hub.distance = Distance.NEAR;
+            hub.nearAt = now;
+        }
+    }
+
+    /// Takes the hubs that are near another one. A hub greets only the members of its group.
     public void greeted(String name, List<String> near, long now) {
         var hub = hubs.get(name);
         if (hub != null) {
             hub.near = near;
-            if (hub.distance == Distance.APART) {
-                hub.distance = Distance.UNKNOWN;
-                hub.probeAt = now;
-            }
+            hub.isApart = false;
+            adopt(hub, now);
         }
     }
 
-    /// The hubs that this one has measured as near.
+    /// The hubs that are near this one.
     public List<String> near() {
         return hubs.entrySet().stream()
-                .filter(each -> each.getValue().distance == Distance.NEAR)
+                .filter(each ->
+                        each.getValue().distance == Distance.NEAR && !each.getValue().isApart)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /// The other members of the group.
     public SortedSet<String> group() {
-        var group = new TreeSet<>(near());
-        group.add(self);
-        for (var before = 0; group.size() > before; ) {
-            before = group.size();
-            hubs.forEach((name, hub) -> {
-                if (group.contains(name) || hub.near.stream().anyMatch(group::contains)) {
-                    group.add(name);
-                    hub.near.stream().filter(this::takesPart).forEach(group::add);
-                }
-            });
-        }
-        group.remove(self);
-        return group;
+        return reached(hub -> !hub.isApart);
     }
 
     /// The hubs that are members, or would be if they took part.
     public SortedSet<String> counted() {
-        return group();
+        return reached(_ -> true);
     }
 
-    private boolean takesPart(String name) {
-        var hub = hubs.get(name);
-        return hub != null && hub.distance != Distance.APART;
+    private SortedSet<String> reached(Predicate<Hub> takesPart) {
+        var group = new TreeSet<String>();
+        for (var before = -1; group.size() > before && group.size() < hubs.size(); ) {
+            before = group.size();
+            hubs.forEach((name, hub) -> {
+                if (!group.contains(name) && takesPart.test(hub) && isNear(name, hub, group)) {
+                    group.add(name);
+                }
+            });
+        }
+        return group;
+    }
+
+    /// Whether a hub is near this one or one of some members, by the word of either.
+    private boolean isNear(String name, Hub hub, SortedSet<String> members) {
+        return hub.distance == Distance.NEAR
+                || hub.near.stream().anyMatch(it -> it.equals(self) || members.contains(it))
+                || hubs.entrySet().stream()
+                        .anyMatch(it ->
+                                members.contains(it.getKey()) && it.getValue().near.contains(name));
     }
 
     /// Whether a new hub may yet turn out to be near.
@@ -197,7 +228,8 @@ public final class Nearness {
     public SortedMap<String, String> distant() {
         var distant = new TreeMap<String, String>();
         hubs.forEach((name, hub) -> {
-            if (hub.distance == Distance.DISTANT) {
+            if (!hub.isApart
+                    && (hub.distance == Distance.DISTANT || hub.distance == Distance.WITHDRAWN)) {
                 distant.put(name, hub.primary);
             }
         });

@@ -401,8 +401,8 @@ final class NearMember {
         }
 
         @Override
-        public void unreachable(String member) {
-            tunnels.forwardedTo(member).forEach(OpenTunnel::fail);
+        public void checkForwarded() {
+            tunnels.forwarded().forEach(OpenTunnel::check);
         }
 
         @Override

@@ -114,9 +114,9 @@ final class Tunnels {
         return all().filter(tunnel -> tunnel.via.equals(peer));
     }
 
-    /// The tunnels to a member that pass through another one.
-    Stream<OpenTunnel> forwardedTo(String member) {
-        return all().filter(tunnel -> tunnel.member.equals(member) && !tunnel.via.equals(member));
+    /// The tunnels that pass through a third member.
+    Stream<OpenTunnel> forwarded() {
+        return all().filter(tunnel -> !tunnel.via.equals(tunnel.member));
     }
 
     Stream<OpenTunnel> all() {
