@@ -105,6 +105,7 @@ class PeerMessageFuzzTest extends FuzzTarget {
         seeds.put("count-of-4-billion-frames", countOfBillions());
         RouteCodecTest.GOLDEN.forEach(it -> seeds.put(it.name(), bytes(it.message())));
         RouteCodecTest.OF_EDGES.forEach(it -> seeds.put(it.name(), bytes(it.message())));
+        NearCodecTest.GOLDEN.forEach(it -> seeds.put(it.name(), bytes(it.message())));
         return seeds;
     }
 

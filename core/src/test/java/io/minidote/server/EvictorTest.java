@@ -93,6 +93,45 @@ class EvictorTest {
         assertThat(memory(a).used()).isBetween(MAX / 10, MAX);
     }
 
+    /// Only a near primary sees which keys the clients use.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerEvictsLaterThanItsPrimary(boolean follows) {
+        start(EvictionPolicy.ALLKEYS_LRU);
+        cluster.memory.put("b", new MemoryLimit(MAX - MAX / 20, MAX / 5));
+        b.restart();
+        b.settings.eviction().setFollowsPrimary(follows);
+        cluster.settle();
+
+        for (var i = 0; i < 300; i += 10) {
+            fill(a, "0", i, i + 10, FOR_EVER);
+            cluster.settle();
+        }
+
+        assertThat(b.settings.eviction().evicted() == 0).isEqualTo(follows);
+        assertThat(a.settings.eviction().evicted() > 0).isEqualTo(follows);
+    }
+
+    @Test
+    void aFollowerWithLessMemoryEvictsWithinItsReserve() {
+        start(EvictionPolicy.ALLKEYS_LRU);
+        cluster.memory.put("b", new MemoryLimit(MAX / 2, MAX / 5));
+        b.restart();
+        b.settings.eviction().setFollowsPrimary(true);
+        cluster.settle();
+
+        for (var i = 0; i < 300; i += 10) {
+            fill(a, "0", i, i + 10, FOR_EVER);
+            cluster.settle();
+        }
+        assertThat(memory(b).used()).isBetween(MAX / 2 + 1, MAX / 2 + MAX / 10);
+
+        b.settings.eviction().setFollowsPrimary(false);
+        cluster.pass(100);
+        cluster.settle();
+        assertThat(memory(b).used()).isLessThanOrEqualTo(MAX / 2);
+    }
+
     /// The data may be a copy, whose next dots name other events already.
     @Test
     void aFullNodeEvictsNothingBeforeItsIdentityIsChecked() {
