@@ -23,6 +23,7 @@ import io.minidote.search.service.IndexEdit.Kind;
 import io.minidote.search.service.SearchService;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -186,7 +187,10 @@ record EditCommands(Node node, CommandGroup group) {
     }
 
     private void start(Connection connection, Supplier<Outcome> action) {
-        var outcome = SearchService.inBackground(action).exceptionally(EditCommands::failure);
+        var outcome =
+                SearchService.inBackground(action)
+                        .exceptionally(EditCommands::failure)
+                        .thenCompose(this::afterCopy);
         Function<Outcome, Answer> reply =
                 done -> {
                     connection.session().wrote(done.wrote);
@@ -194,6 +198,14 @@ record EditCommands(Node node, CommandGroup group) {
                     return done.reply;
                 };
         var _ = outcome.thenAccept(connection.replyQueue().barrier(reply));
+    }
+
+    /// The primary of near hubs answers when a follower has the edit. If it has resigned, it has
+    /// closed the connection.
+    private CompletableFuture<Outcome> afterCopy(Outcome outcome) {
+        var copied = new CompletableFuture<Outcome>();
+        node.near().afterCopy(outcome.wrote, _ -> copied.complete(outcome));
+        return copied;
     }
 
     private static Outcome failure(Throwable failed) {

@@ -171,7 +171,11 @@ public final class Outgoing {
                             + " (limit.client-output)",
                     client.connected().describe(),
                     untaken.bytes());
-            end(Errors.ANSWERS_NOT_TAKEN);
+            if (client.clientInfo().isAway) {
+                client.connected().close(); // the error might land within a reply
+            } else {
+                end(Errors.ANSWERS_NOT_TAKEN);
+            }
         }
         client.wake();
     }
@@ -295,12 +299,16 @@ public final class Outgoing {
 
     /// Sends the output of a session at another node.
     ///
-    /// @param taken runs when the client has taken it
-    public void relay(Bytes bytes, Runnable taken) {
+    /// @param then runs when the client has taken it
+    public void relay(Bytes bytes, Runnable then) {
+        untaken.waits(bytes.length());
         door.counters().bytesOut.add(bytes.length());
         var _ =
                 channel.writeAndFlush(Unpooled.wrappedBuffer(bytes.asBuffer()))
-                        .addListener(_ -> taken.run());
+                        .addListener(_ -> {
+                            taken(bytes.length());
+                            then.run();
+                        });
     }
 
     // --- replies that another thread writes

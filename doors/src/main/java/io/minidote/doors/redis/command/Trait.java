@@ -90,7 +90,7 @@ public enum Trait implements Fact {
     /// It is about the node that the client has connected to, so no primary runs it.
     OF_NODE,
 
-    /// It is about channels or other clients, so the primary runs it, like a command about data.
+    /// The primary runs it like a command about data: it is about channels, other clients or slots.
     OF_CLIENTS,
 
     /// Later writes depend on it, so the primary runs it even after READONLY.

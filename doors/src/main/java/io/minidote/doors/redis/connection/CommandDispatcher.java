@@ -35,6 +35,7 @@ public final class CommandDispatcher {
     private final RequestChecks admission;
     private final ConnectionGate gate;
     private final SessionMoves moves;
+    private final SessionArrival arrival;
     private final Incoming incoming;
     private final Reads reads;
     private final Updates updates;
@@ -59,6 +60,7 @@ public final class CommandDispatcher {
             RequestChecks admission,
             ConnectionGate gate,
             SessionMoves moves,
+            SessionArrival arrival,
             Incoming incoming,
             Reads reads,
             Updates updates,
@@ -70,6 +72,7 @@ public final class CommandDispatcher {
         this.admission = admission;
         this.gate = gate;
         this.moves = moves;
+        this.arrival = arrival;
         this.incoming = incoming;
         this.reads = reads;
         this.updates = updates;
@@ -166,6 +169,11 @@ public final class CommandDispatcher {
         }
         // The start of the node may have ended since the session was asked.
         if (command.usesData() && diverts(route, request)) {
+            return;
+        }
+        if (arrival.holds(command)) {
+            unchecked = request;
+            arrival.await(command, () -> check(route, request));
             return;
         }
         var pause = admission.pause(command, request);

@@ -123,6 +123,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                         tracking,
                         objectWatch,
                         this::monitor);
+        var arrival = new SessionArrival(client, replyQueue, parts);
         moves =
                 new SessionMoves(
                         client,
@@ -130,6 +131,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                         replyQueue,
                         updates,
                         parts,
+                        arrival,
                         () -> dispatcher().withdrawUnchecked(),
                         channel instanceof HostChannel host ? host : null);
         var admission =
@@ -143,6 +145,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                         admission,
                         gate,
                         moves,
+                        arrival,
                         incoming,
                         reads,
                         updates,
@@ -261,7 +264,9 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     @Override
     public void endBlockedWrite() {
-        if (!clientInfo.lastCommand().equals("xread")) {
+        if (clientInfo.isHosted) {
+            client.wake(); // it continues at the next primary
+        } else if (!clientInfo.lastCommand().equals("xread")) {
             var _ = updates.unblock(Errors.READ_ONLY);
         }
     }
@@ -302,7 +307,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        door.counters().accepted.increment();
+        door.counters().accepted.add(clientInfo.isHosted ? 0 : 1);
         if (door.counters().clients.incrementAndGet() > door.options().limits().clients()) {
             door.counters().rejected.increment();
             replyQueue.reply(Errors.TOO_MANY_CLIENTS);

@@ -39,7 +39,6 @@ final class ConnectionGate {
     void began(Command command) {
         if (command.has(Trait.OF_TOOLS)) {
             client.clientInfo().isTool = true;
-            client.clientInfo().staysAtHome |= !command.has(Trait.OF_NODE);
         }
     }
 

@@ -6,19 +6,17 @@ import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
-import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.relay.HomeEnd;
 import io.minidote.doors.redis.relay.HostChannel;
 import io.minidote.doors.redis.relay.MovingSession;
 import io.minidote.near.NearGroup;
 import io.minidote.near.NearRole;
 import io.minidote.near.NearRole.Kind;
-import io.minidote.replica.ReplicaAccess;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,14 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// primary changes.
 ///
 /// A session moves only when all its begun requests are answered, and takes the others along. So no
-/// request runs twice. A blocked command counts as not begun. Runs on the connection's event loop.
+/// request runs twice. A blocked command counts as not begun. [SessionPlace] has the rules for
+/// where it belongs. Runs on the connection's event loop.
 final class SessionMoves {
 
     /// A waiting session looks again after this time, even if its node has reported no change.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
-
-    /// The time for the connection that gets a session's invalidations to arrive, too.
-    private static final Duration REDIRECTION = Duration.ofSeconds(1);
 
     private enum Stage {
         HERE,
@@ -62,6 +58,8 @@ final class SessionMoves {
     private final ReplyQueue replyQueue;
     private final Updates updates;
     private final SessionParts parts;
+    private final SessionPlace place;
+    private final SessionArrival arrival;
     private final NearGroup group;
 
     /// Takes a request back that waits before its checks.
@@ -82,8 +80,6 @@ final class SessionMoves {
     /// Whether the connection closes when its session is back.
     private boolean finishes;
 
-    private volatile boolean hasClock;
-    private long arrivedAt;
     private boolean looksAgain;
 
     SessionMoves(
@@ -92,6 +88,7 @@ final class SessionMoves {
             ReplyQueue replyQueue,
             Updates updates,
             SessionParts parts,
+            SessionArrival arrival,
             Runnable withdrawHeld,
             @Nullable HostChannel host) {
         this.client = client;
@@ -101,6 +98,8 @@ final class SessionMoves {
         this.parts = parts;
         this.withdrawHeld = withdrawHeld;
         this.host = host;
+        this.arrival = arrival;
+        place = new SessionPlace(client, parts, host != null);
         group = client.door().near();
         client.clientInfo().isHosted = host != null;
     }
@@ -117,38 +116,19 @@ final class SessionMoves {
         return stage.compareTo(Stage.AWAY) >= 0;
     }
 
-    /// Whether this node runs all commands of the session.
+    /// Whether this node runs all commands of the session at once.
     boolean runsAll() {
-        return runsAll(group.role(client.roundBegan()));
-    }
-
-    private boolean runsAll(NearRole role) {
-        return host == null
-                ? role.runsCommands() || staysAtHome()
-                : role.kind() == Kind.PRIMARY && !wantsHome();
+        return arrival.hasClock() && place.runsAll(place.role());
     }
 
     /// Whether it runs at least those that only read.
     boolean runsReads() {
-        return host == null && client.clientInfo().readsAtHome;
+        return arrival.hasClock() && place.runsReads();
     }
 
-    private boolean staysAtHome() {
-        return client.clientInfo().staysAtHome
-                || host == null && client.door().replica().isReadOnly();
-    }
-
-    private boolean wantsHome() {
-        return client.clientInfo().staysAtHome || client.clientInfo().readsAtHome;
-    }
-
-    /// Whether the session has passed the checks that only its home makes.
+    /// See [SessionPlace#mayTravel].
     boolean mayTravel() {
-        var login = client.login();
-        return host != null
-                || login.hasEntered()
-                        && login.isCertain()
-                        && client.door().replica().serving() instanceof ReplicaAccess.Serving.Yes;
+        return place.mayTravel();
     }
 
     /// Whether a request may not run here now. The session then waits or leaves, and the caller has
@@ -159,10 +139,12 @@ final class SessionMoves {
         if (!group.isPossible()) {
             return false;
         }
-        var role = group.role(client.roundBegan());
+        var role = place.role();
         if (stage == Stage.HERE && host != null) {
             divertAtHost(role, route.command());
-        } else if (stage == Stage.HERE && !runsAll(role) && needsPrimary(route.command(), writes)) {
+        } else if (stage == Stage.HERE
+                && !place.runsAll(role)
+                && place.needsPrimary(route.command(), writes)) {
             client.clientInfo().readsAtHome = false;
             stage = role.kind() == Kind.FOLLOWER ? Stage.LEAVING : Stage.WAITING;
         }
@@ -170,35 +152,12 @@ final class SessionMoves {
     }
 
     private void divertAtHost(NearRole role, Command command) {
-        if (!runsAll(role)) {
-            stage = staysAtHost(role) ? Stage.WAITING : Stage.LEAVING;
-        } else if (isAboutHome(command)
-                && !parts.transaction().isQueueing()
-                && !(command.isHarmless() && parts.isTied())) {
+        if (place.needsHome(command)) {
             isForHome = true;
             stage = Stage.LEAVING;
+        } else if (!place.runsAll(role)) {
+            stage = place.staysAtHost(role) ? Stage.WAITING : Stage.LEAVING;
         }
-    }
-
-    /// A subscriber stays until the last writes of an ending primary have published their messages.
-    private boolean staysAtHost(NearRole role) {
-        return !wantsHome()
-                && (role.kind() == Kind.PRIMARY
-                        || role.kind() == Kind.GATHERING
-                        || role.kind() == Kind.ENDING && parts.listens());
-    }
-
-    private static boolean isAboutHome(Command command) {
-        return command.has(Trait.OF_NODE) || command.has(Trait.OF_TOOLS);
-    }
-
-    private boolean needsPrimary(Command command, BooleanSupplier writes) {
-        if (isAboutHome(command) || !command.usesData() && !command.has(Trait.OF_CLIENTS)) {
-            return false;
-        }
-        return !client.clientInfo().readsAtHome
-                || command.has(Trait.PREPARES_WRITES)
-                || writes.getAsBoolean();
     }
 
     // --- moving
@@ -208,7 +167,7 @@ final class SessionMoves {
         if (!group.isPossible() || client.isClosing()) {
             return;
         }
-        var role = group.role(client.roundBegan());
+        var role = place.role();
         if (stage == Stage.HERE || stage == Stage.WAITING) {
             stay(role);
         }
@@ -222,28 +181,21 @@ final class SessionMoves {
     }
 
     private void stay(NearRole role) {
-        if (host != null && (host.isReleased() || !staysAtHost(role))) {
+        if (host != null && (host.isReleased() || !place.staysAtHost(role))) {
             stage = Stage.LEAVING;
-        } else if (runsAll(role)
+        } else if (place.runsAll(role)
                 || stage == Stage.WAITING
                         && host == null
-                        && (role.kind() == Kind.FOLLOWER || !mayTravel())) {
+                        && (role.kind() == Kind.FOLLOWER || !place.mayTravel())) {
             proceed();
-        } else if (host == null
-                && role.kind() == Kind.FOLLOWER
-                && hasToListenElsewhere()
-                && incoming.isEmpty()) {
+        } else if (place.listensElsewhere(role) && incoming.isEmpty()) {
             stage = Stage.LEAVING;
         } else {
-            updates.withdrawBlocked(runsReads());
+            updates.withdrawBlocked(place.runsReads());
             if (stage == Stage.WAITING) {
                 lookAgain();
             }
         }
-    }
-
-    private boolean hasToListenElsewhere() {
-        return parts.listens() && !wantsHome() && mayTravel() && !staysAtHome();
     }
 
     private void proceed() {
@@ -267,13 +219,17 @@ final class SessionMoves {
         }
     }
 
+    /// A provisional login has its second check at this node, and must not leave before.
     private void leave(NearRole role) {
         withdrawHeld.run();
         updates.withdrawBlocked(false);
         if (host != null) {
             host.recall();
         }
-        if (!replyQueue.isEmpty() || !replyQueue.isOpen() || host != null && !host.isReleased()) {
+        if (!replyQueue.isEmpty()
+                || !replyQueue.isOpen()
+                || client.login().isProvisional()
+                || host != null && !host.isReleased()) {
             return;
         }
         if (host == null && role.kind() != Kind.FOLLOWER) {
@@ -324,52 +280,36 @@ final class SessionMoves {
             packed = null;
             send(session, role.route());
         } else if (role.kind() != Kind.SEEKING && role.kind() != Kind.ENDING) {
-            beginArrival(session, true);
+            beginArrival(session);
         }
     }
 
     /// Begins a connection at a host.
     void enter(MovingSession session) {
-        parts.identify(session);
-        beginArrival(session, true);
+        client.clientInfo().isAway = true;
+        var _ = arrival.begin(session);
+        beginArrival(session);
     }
 
-    private void beginArrival(MovingSession session, boolean needsClock) {
+    private void beginArrival(MovingSession session) {
         packed = session;
         stage = Stage.ARRIVING;
-        arrivedAt = System.nanoTime();
-        hasClock = !needsClock || client.replica().view().clock().covers(session.seen());
-        if (!hasClock) {
-            var deadline = Instant.now().plus(client.door().options().sessionTimeout());
-            client.replica()
-                    .await(
-                            session.seen(),
-                            deadline,
-                            _ -> {
-                                hasClock = true;
-                                client.wake();
-                            });
-        }
         arrive();
     }
 
     private void arrive() {
         var session = Objects.requireNonNull(packed);
-        if (!hasClock) {
-            return;
-        }
-        if (parts.resume(session)) {
-            packed = null;
-            isForHome = false;
-            client.clientInfo().isAway = false;
-            if (host != null && session.listens()) {
-                host.arrived();
+        switch (arrival.advance(session)) {
+            case WAITS -> lookAgain();
+            case HAS_ARRIVED -> {
+                packed = null;
+                if (host != null && session.listens()) {
+                    host.arrived();
+                }
+                proceed();
             }
-            proceed();
-        } else if (System.nanoTime() - arrivedAt < REDIRECTION.toNanos()) {
-            lookAgain();
-        } else {
-            client.endWhileClientSends(); // its client empties its cache after a lost connection
+            // Its client empties its cache after a lost connection.
+            case HAS_FAILED -> client.endWhileClientSends();
         }
     }
 
@@ -381,23 +321,24 @@ final class SessionMoves {
         }
 
         @Override
-        public void returned(MovingSession session, Bytes input) {
+        public CompletableFuture<Boolean> returned(MovingSession session, Bytes input) {
             relay = null;
             if (finishes) {
                 lost();
-                return;
+                return CompletableFuture.completedFuture(true);
             }
             incoming.putFirst(input);
-            parts.identify(session);
-            var isWanted = session.has(MovingSession.Flag.IS_FOR_HOME) || wantsHome();
-            if (session.listens() && !isWanted) {
+            var hasClock = arrival.begin(session);
+            if (session.listens()
+                    && !session.has(MovingSession.Flag.IS_FOR_HOME)
+                    && !place.wantsHome()) {
                 packed = session;
                 stage = Stage.PARKED;
             } else {
-                // The next primary has the clock of any other session before it serves.
-                beginArrival(session, wantsHome() || session.listens());
+                beginArrival(session);
             }
             client.wake();
+            return hasClock;
         }
 
         @Override
@@ -471,7 +412,7 @@ final class SessionMoves {
             return true;
         }
         return switch (stage) {
-            case HERE, WAITING, LEAVING -> role.kind() != Kind.FOLLOWER || !hasToListenElsewhere();
+            case HERE, WAITING, LEAVING -> !place.listensElsewhere(role);
             case AWAY -> relay == null || relay.route().equals(role.route()) && relay.hasArrived();
             case PARKED, ARRIVING -> false;
         };

@@ -136,14 +136,17 @@ record SessionParts(
         session.presented(moved.presented());
     }
 
-    /// Restores the subscriptions, the tracking and the transaction.
-    ///
-    /// @return false, with no effect, if the connection that gets its invalidations is not here
-    boolean resume(MovingSession moved) {
+    /// @return false if the connection that gets its invalidations is not here
+    boolean resumeTracking(MovingSession moved) {
         if (!moved.tracking().isEmpty() && !tracking.resume(request(moved.tracking()))) {
             return false;
         }
         tracking.choose(moved.has(Flag.CHOSE_CACHING));
+        return true;
+    }
+
+    /// Restores the subscriptions and the transaction.
+    void resume(MovingSession moved) {
         subscriptions.resume(Kind.CHANNELS, moved.channels());
         subscriptions.resume(Kind.PATTERNS, moved.patterns());
         subscriptions.resume(Kind.SHARDS, moved.shardChannels());
@@ -160,7 +163,6 @@ record SessionParts(
         if (moved.has(Flag.IS_SPOILT)) {
             transaction.spoil();
         }
-        return true;
     }
 
     /// EXEC checks the rights to each command.

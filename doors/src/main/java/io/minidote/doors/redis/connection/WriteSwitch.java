@@ -66,7 +66,14 @@ public final class WriteSwitch {
         door.connections().forEach(each -> each.thread().execute(each::endBlockedWrite));
         // Sentinel clients that ask after the OK get a writable member.
         var found = door.nodeInfo().findWritableMember();
-        return door.acceptedWrites().settle().thenCombine(found, (_, _) -> Answer.OK);
+        // Relayed clients write at the primary until they are back.
+        var recalled =
+                door.allConnections().stream()
+                        .map(each -> ((Connection) each).recall(PATIENCE))
+                        .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(
+                        found, CompletableFuture.allOf(recalled), door.acceptedWrites().settle())
+                .thenApply(_ -> Answer.OK);
     }
 
     private static CompletableFuture<Response> store(Connection connection, boolean isOff) {

@@ -59,7 +59,8 @@ public final class ServerCommands {
                                     .formatted(String.join(", ", Tunable.names())),
                             ServerCommands::set,
                             Trait.FOR_KNOWN_USERS,
-                            Trait.OF_CLIENTS),
+                            Trait.OF_CLIENTS,
+                            Trait.PREPARES_WRITES),
                     CONFIG.talk(
                             "config|resetstat",
                             Manner.ADMINISTERS,

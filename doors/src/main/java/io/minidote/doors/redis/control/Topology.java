@@ -105,9 +105,15 @@ public final class Topology {
                             "Returns the slot of a key.",
                             (_, request) -> Answer.number(Slots.of(request.word(2)))),
                     subcommand(
-                            "countkeysinslot slot", "Counts the keys of a slot.", Topology::inSlot),
+                            "countkeysinslot slot",
+                            "Counts the keys of a slot.",
+                            Topology::inSlot,
+                            Trait.OF_CLIENTS),
                     subcommand(
-                            "getkeysinslot slot count", "Lists keys of a slot.", Topology::inSlot),
+                            "getkeysinslot slot count",
+                            "Lists keys of a slot.",
+                            Topology::inSlot,
+                            Trait.OF_CLIENTS),
                     subcommand("help", "Lists the subcommands.", (_, _) -> Answer.statuses(HELP)),
                     CLUSTER.read(
                             "clusterscan cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot]",

@@ -6,6 +6,7 @@ import io.minidote.near.NearGroup;
 import io.minidote.near.NearRole;
 import io.minidote.near.Tunnel;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -22,7 +23,9 @@ public final class HomeEnd extends TunnelEnd {
         void write(Bytes bytes, Runnable taken);
 
         /// @param input the requests that have not begun
-        void returned(MovingSession session, Bytes input);
+        /// @return completes when this node has the session's clock. The tunnel stays open until
+        ///   then, so that a stop of the host or a `cut` waits for it
+        CompletableFuture<Boolean> returned(MovingSession session, Bytes input);
 
         /// The host has closed the connection, or is gone.
         void lost();
@@ -37,6 +40,9 @@ public final class HomeEnd extends TunnelEnd {
     private boolean isReleased;
     private boolean hasArrived;
     private boolean isOver;
+
+    /// The output that the host still counts as untaken.
+    private int untaken;
 
     private HomeEnd(Tunnel tunnel, NearRole.Route route, Executor loop, Owner owner) {
         super(tunnel);
@@ -94,6 +100,7 @@ public final class HomeEnd extends TunnelEnd {
         if (!isReleased) {
             isReleased = true;
             RelaySignal.RELEASE.send(tunnel);
+            credit(untaken);
         }
     }
 
@@ -106,18 +113,34 @@ public final class HomeEnd extends TunnelEnd {
     @Override
     void received(RelaySignal signal, Bytes value) {
         switch (signal) {
-            case DATA -> onLoop(() -> owner.write(value, () -> tunnel.consumed(value.length())));
+            case DATA -> onLoop(() -> write(value));
             case ARRIVED -> onLoop(() -> hasArrived = true);
             case RECALL -> onLoop(this::release);
             case RETURN -> {
                 var both = decode(value, in -> Map.entry(MovingSession.read(in), in.readBytes()));
                 onLoop(() -> {
-                    close();
-                    owner.returned(both.getKey(), both.getValue());
+                    isOver = true;
+                    var _ = owner.returned(both.getKey(), both.getValue()).thenRun(tunnel::close);
                 });
             }
             default -> throw new IllegalArgumentException("a host sends no " + signal);
         }
+    }
+
+    /// A returning session follows all its output, so that must not wait for the client. The client
+    /// may read only after it has sent more, and a stopping host does not wait.
+    private void write(Bytes output) {
+        untaken += output.length();
+        owner.write(output, () -> credit(output.length()));
+        if (isReleased) {
+            credit(untaken);
+        }
+    }
+
+    private void credit(int bytes) {
+        var due = Math.min(bytes, untaken);
+        untaken -= due;
+        tunnel.consumed(due);
     }
 
     @Override

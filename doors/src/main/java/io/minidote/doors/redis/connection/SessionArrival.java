@@ -1,0 +1,138 @@
+package io.minidote.doors.redis.connection;
+
+import io.minidote.clock.VectorClock;
+import io.minidote.doors.redis.client.Client;
+import io.minidote.doors.redis.client.ReplyQueue;
+import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.relay.MovingSession;
+import io.minidote.replica.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/// Continues a session that comes from another node, and keeps it from reading older data than it
+/// has seen there. Runs on the connection's event loop.
+final class SessionArrival {
+
+    /// Commands without data wait only this long for the session's clock, so that operators reach a
+    /// node that lags.
+    private static final Duration BRIEFLY = Duration.ofMillis(200);
+
+    /// The time for the connection that gets a session's invalidations to arrive, too.
+    private static final Duration REDIRECTION = Duration.ofSeconds(1);
+
+    private static final CompletableFuture<Boolean> COVERED =
+            CompletableFuture.completedFuture(true);
+
+    enum Progress {
+        WAITS,
+        HAS_ARRIVED,
+        HAS_FAILED
+    }
+
+    private final Client client;
+    private final ReplyQueue replyQueue;
+    private final SessionParts parts;
+
+    /// Whether this node has the clock that the session has brought; false after `session.timeout`.
+    private CompletableFuture<Boolean> clock = COVERED;
+
+    private long beganAt;
+
+    /// Whether only the tracking is left to resume.
+    private boolean isResumed;
+
+    SessionArrival(Client client, ReplyQueue replyQueue, SessionParts parts) {
+        this.client = client;
+        this.replyQueue = replyQueue;
+        this.parts = parts;
+    }
+
+    /// Takes the session's identity, and begins the wait for its clock.
+    ///
+    /// @return completes when that wait is over
+    CompletableFuture<Boolean> begin(MovingSession session) {
+        parts.identify(session);
+        beganAt = System.nanoTime();
+        isResumed = false;
+        // A view is published before its messages, which a subscriber would get a second time.
+        var isCovered =
+                !session.listens() && client.replica().view().clock().covers(session.seen());
+        clock = isCovered ? COVERED : await(session.seen());
+        return clock;
+    }
+
+    private CompletableFuture<Boolean> await(VectorClock seen) {
+        var isCovered = new CompletableFuture<Boolean>();
+        var deadline = Instant.now().plus(client.door().options().sessionTimeout());
+        client.replica()
+                .await(
+                        seen,
+                        deadline,
+                        response -> {
+                            isCovered.complete(response instanceof Response.Covered);
+                            client.wake();
+                        });
+        return isCovered;
+    }
+
+    Progress advance(MovingSession session) {
+        var now = System.nanoTime();
+        if (!isResumed) {
+            if (!clock.isDone() && (session.listens() || now - beganAt < BRIEFLY.toNanos())) {
+                return Progress.WAITS;
+            }
+            parts.resume(session);
+            isResumed = true;
+            beganAt = now;
+            client.clientInfo().isAway = false; // other sessions may redirect invalidations here
+        }
+        if (parts.resumeTracking(session)) {
+            return Progress.HAS_ARRIVED;
+        }
+        return now - beganAt < REDIRECTION.toNanos() ? Progress.WAITS : Progress.HAS_FAILED;
+    }
+
+    /// Whether the views of this node show all that the session has seen.
+    boolean hasClock() {
+        return clock.getNow(false);
+    }
+
+    /// Whether a command that has passed its checks has to [#await] data.
+    boolean holds(Command command) {
+        return beginsTool(command) || command.usesData() && !hasClock();
+    }
+
+    private boolean beginsTool(Command command) {
+        return command.has(Trait.OF_TOOLS)
+                && !command.has(Trait.OF_NODE)
+                && !client.clientInfo().staysAtHome
+                && client.door().near().isPossible();
+    }
+
+    /// A tool stays at this node, and first lets it catch up with the primary. A session whose
+    /// clock does not come is closed: a new connection can continue without it.
+    void await(Command command, Runnable begin) {
+        if (beginsTool(command)) {
+            client.clientInfo().staysAtHome = true;
+            var caughtUp = new CompletableFuture<Boolean>();
+            var _ = caughtUp.thenRun(client::wake);
+            client.door().near().catchUp(() -> caughtUp.complete(true));
+            replyQueue.hold(caughtUp::isDone, begin);
+            return;
+        }
+        if (clock.isDone() && !hasClock()) {
+            clock = await(parts.session().seen());
+        }
+        replyQueue.hold(
+                clock::isDone,
+                () -> {
+                    if (hasClock()) {
+                        begin.run();
+                    } else {
+                        client.endWhileClientSends();
+                    }
+                });
+    }
+}
