@@ -1,0 +1,133 @@
+package io.minidote.cli;
+
+import static io.minidote.cli.ShardsInTest.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.programs.Child;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The clients of near hubs while nodes stop, leave or crash, and while links are cut.
+@Tag("slow")
+@Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class NearFaultsTest {
+
+    @TempDir private Path folder;
+
+    @Test
+    void clientsOfOtherNodesNoticeNoStopOrLeaveOfThePrimary() throws Exception {
+        try (var hubs = NearHubs.serving(folder)) {
+            var stopping = hubs.primary();
+            try (var _ = new NearTraffic(hubs, "one", (stopping + 1) % 3);
+                    var _ = new NearTraffic(hubs, "other", (stopping + 2) % 3)) {
+                hubs.nodes.stop(0, stopping);
+                hubs.start(stopping);
+                assertThat(hubs.primary()).isNotEqualTo(stopping);
+            }
+            var leaving = hubs.primary();
+            try (var _ = new NearTraffic(hubs, "third", (leaving + 1) % 3);
+                    var _ = new NearTraffic(hubs, "fourth", (leaving + 2) % 3)) {
+                var said = Said.by("leave", "--at", "" + hubs.port(leaving));
+                assertThat(said.exitCode()).as(said.err()).isZero();
+                hubs.primaryOf((leaving + 1) % 3, (leaving + 2) % 3);
+            }
+        }
+    }
+
+    @Test
+    void cutsCloseNoConnection() throws Exception {
+        try (var hubs = NearHubs.serving(folder)) {
+            var primary = hubs.primary();
+            var middle = hubs.otherFollower();
+            var far = NearHubs.FOLLOWER;
+            var operator = hubs.client(far);
+            var here = hubs.client(primary);
+            var there = hubs.client(far);
+            there.check("INCR n", ":1");
+
+            assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(primary)))
+                    .contains("cut off");
+            there.check("INCR n", ":2");
+            here.check("INCR n", ":3");
+            assertThat(hubs.primary()).isEqualTo(primary);
+            assertThat(hubs.status(far).via()).contains(NearHubs.name(middle));
+
+            there.check("INCR n", ":4");
+            assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(middle)))
+                    .contains("cut off");
+            there.check("INCR n", ":5");
+            here.check("INCR n", ":5");
+
+            assertThat(operator.ask("MINIDOTE.ADMIN heal all")).doesNotStartWith("-");
+            assertThat(hubs.primary()).isEqualTo(primary);
+            here.check("INCR n", ":7");
+            there.check("INCR n", ":8");
+        }
+    }
+
+    /// Only the primary is a process. Its disk is never read again.
+    @Test
+    void aKilledPrimaryLosesNoAcknowledgedWrite() throws Exception {
+        try (var hubs = new NearHubs(folder, Map.of())) {
+            var process =
+                    Child.minidote("serve", "--log-segment-bytes", "17MiB")
+                            .with(Secrets.environment(hubs.nodes.settings(0, 0)))
+                            .in(folder)
+                            .start(folder.resolve("primary.log"));
+            try {
+                hubs.start(1);
+                hubs.start(2);
+                awaitPrimaryProcess(hubs);
+                var acknowledged = new AtomicLong();
+                var writers =
+                        List.of(hubs.client(0), hubs.client(1)).stream()
+                                .map(client ->
+                                        NearHubs.inBackground(() -> count(client, acknowledged)))
+                                .toList();
+                eventually(() -> assertThat(acknowledged).hasValueGreaterThan(100));
+                process.destroyForcibly().waitFor();
+                for (var writer : writers) {
+                    assertThat(writer.get()).isEqualTo("closed");
+                }
+                assertThat(Long.parseLong(hubs.ask(2, "GET n")))
+                        .isBetween(acknowledged.get(), acknowledged.get() + writers.size());
+            } finally {
+                process.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    private static void awaitPrimaryProcess(NearHubs hubs) throws IOException {
+        eventually(() -> assertThat(hubs.status(1).primary()).isPresent());
+        eventually(() -> assertThat(hubs.ask(0, "GET n")).isEqualTo("nil"));
+        for (var node : List.of(1, 2)) {
+            eventually(() -> assertThat(hubs.ask(node, "MINIDOTE.WRITES OFF")).isEqualTo("+OK"));
+        }
+        for (var node : List.of(1, 2)) {
+            eventually(() -> assertThat(hubs.status(node).primary()).contains(NearHubs.name(0)));
+        }
+        for (var node : List.of(1, 2)) {
+            assertThat(hubs.ask(node, "MINIDOTE.WRITES ON")).isEqualTo("+OK");
+        }
+    }
+
+    /// @return the first reply that is no number
+    private static String count(InlineClient client, AtomicLong acknowledged) {
+        try {
+            var reply = client.ask("INCR n");
+            for (; reply.startsWith(":"); reply = client.ask("INCR n")) {
+                acknowledged.accumulateAndGet(Long.parseLong(reply.substring(1)), Math::max);
+            }
+            return reply;
+        } catch (IOException _) {
+            return "closed";
+        }
+    }
+}

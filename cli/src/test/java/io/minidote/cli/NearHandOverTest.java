@@ -1,0 +1,232 @@
+package io.minidote.cli;
+
+import static io.minidote.cli.NearHubs.FOLLOWER;
+import static io.minidote.cli.ShardsInTest.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The sessions of a follower continue when the primary changes.
+@Tag("slow")
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class NearHandOverTest {
+
+    private static final Path CONVERSATIONS = Path.of("../doors/src/test/conversations/redis");
+
+    private static NearHubs hubs;
+
+    private InlineClient one;
+    private InlineClient other;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        hubs = NearHubs.serving(folder);
+        hubs.client(FOLLOWER)
+                .check("CONFIG SET proto-max-bulk-len 8mb", "+OK"); // as at a bare door
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (hubs != null) {
+            hubs.close();
+        }
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        one = hubs.client(FOLLOWER);
+        other = hubs.client(FOLLOWER);
+        other.check("FLUSHALL", "+OK");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        hubs.closeClients();
+    }
+
+    /// The conversations that watch no keys, and show nothing that differs between nodes, such as
+    /// clocks, cursors and the ids of stream entries.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "field-lifetimes",
+                "functions",
+                "hashes",
+                "hyperloglogs",
+                "json",
+                "keys",
+                "lifetimes",
+                "lists",
+                "once",
+                "places",
+                "scripts",
+                "sets",
+                "sorted-sets",
+                "sorting",
+                "strings",
+                "transactions"
+            })
+    void commandsAreAnsweredAsByALoneNode(String name) throws Exception {
+        var lines = Files.readAllLines(CONVERSATIONS.resolve(name + ".txt"));
+        hubs.handOverDuring(() -> {
+            var clients = new HashMap<String, InlineClient>();
+            for (var i = 0; i < lines.size(); i++) {
+                if (lines.get(i).matches("[a-z]*> .*")) {
+                    var said = lines.get(i).split("> ", 2);
+                    if (!clients.containsKey(said[0])) {
+                        clients.put(said[0], hubs.client(FOLLOWER));
+                    }
+                    clients.get(said[0]).raw(said[1] + "\r\n");
+                    assertThat(withoutServer(clients.get(said[0]).reply()))
+                            .as("%s.txt:%d %s", name, i + 1, lines.get(i))
+                            .isEqualTo(withoutServer(lines.get(i + 1)));
+                }
+            }
+            return null;
+        });
+    }
+
+    /// HELLO and MODULE LIST show the id of the client, and the modules of the server.
+    private static String withoutServer(String reply) {
+        return reply.replaceFirst("(\"id\", :\\d+, \"mode\"|\"ReJSON\", \"ver\").*", "");
+    }
+
+    @Test
+    void noWriteOrMessageIsLostOrRepeated() throws Exception {
+        try (var _ = new NearTraffic(hubs, "busy", FOLLOWER)) {
+            for (var i = 0; i < 6; i++) {
+                hubs.handOver();
+            }
+        }
+    }
+
+    @Test
+    void halfARequestAndAnOpenTransactionContinue() throws IOException {
+        one.check("SELECT 2; INCR a; MULTI; INCR a; SELECT 3", "+OK; :1; +OK; +QUEUED; +QUEUED");
+        one.raw("*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$400000\r\n" + "x".repeat(300_000));
+        other.raw("INCRBY c 1");
+        hubs.handOver();
+        one.raw("x".repeat(100_000) + "\r\n");
+        one.check("EXEC; STRLEN b", "+QUEUED; [:2, +OK, +OK]; :400000");
+        other.check("2", ":12");
+    }
+
+    @Test
+    void watchedKeysCountAsChanged() throws IOException {
+        one.check("WATCH a", "+OK");
+        hubs.handOver();
+        one.check("MULTI; INCR a; EXEC", "+OK; +QUEUED; nil array");
+        one.check("WATCH a; MULTI; INCR a; EXEC", "+OK; +OK; +QUEUED; [:1]");
+    }
+
+    @Test
+    void anInteractiveTransactionEndsWithItsConnection() throws IOException {
+        one.check("MINIDOTE.BEGIN; INCR a", "+OK; :1");
+        hubs.handOver();
+        one.expect("closed");
+        other.check("GET a", "nil");
+    }
+
+    @Test
+    void blockedCommandsContinue() throws IOException {
+        other.check("XADD events 1-1 f old; XGROUP CREATE events g $", "1-1; +OK");
+        var reader = hubs.client(FOLLOWER);
+        var consumer = hubs.client(FOLLOWER);
+        var named = hubs.client(FOLLOWER);
+        one.send("BLMOVE jobs taken LEFT LEFT 0; LLEN taken");
+        reader.send("XREAD BLOCK 100000 STREAMS events $");
+        consumer.send("XREADGROUP GROUP g c BLOCK 0 STREAMS events >");
+        named.send("MINIDOTE.ONCE pop-1 BLPOP named 100");
+        hubs.awaitBlocked(4);
+        hubs.handOver();
+        other.check("RPUSH jobs a; XADD events 2-1 f new; RPUSH named b", ":1; 2-1; :1");
+        one.expect("a; :1");
+        reader.expect("[[events, [[2-1, [f, new]]]]]");
+        consumer.expect("[[events, [[2-1, [f, new]]]]]");
+        named.expect("[named, b]");
+    }
+
+    /// If each hand-over began the timeout anew, it would never end.
+    @Test
+    void aBlockedCommandKeepsItsRemainingTime() throws Exception {
+        var began = System.nanoTime();
+        one.send("BLPOP jobs 1.5");
+        other.send("XREAD BLOCK 1500 STREAMS events $");
+        hubs.handOverDuring(() -> {
+            one.expect("nil array");
+            assertThat(Duration.ofNanos(System.nanoTime() - began))
+                    .isGreaterThan(Duration.ofMillis(1_400));
+            other.expect("nil array");
+            return null;
+        });
+    }
+
+    @Test
+    void theSuccessorHasTheScriptsAndSettings() throws IOException {
+        one.check("EVAL 'return 1' 0; CONFIG SET notify-keyspace-events E$", ":1; +OK");
+        other.check("SUBSCRIBE __keyevent@0__:set", "[subscribe, __keyevent@0__:set, :1]");
+        hubs.handOver();
+        one.check("EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0; SET a 1", ":1; +OK");
+        other.expect("[message, __keyevent@0__:set, a]");
+        one.check("CONFIG SET notify-keyspace-events ''", "+OK");
+    }
+
+    @Test
+    void cachesAreEmptiedAndTrackedAgain() throws IOException {
+        one.ask("HELLO 3");
+        one.check("CLIENT TRACKING ON BCAST PREFIX a", "+OK");
+        var id = other.ask("CLIENT ID").substring(1);
+        other.check("SUBSCRIBE __redis__:invalidate", "[subscribe, __redis__:invalidate, :1]");
+        var redirecting = hubs.client(FOLLOWER);
+        redirecting.check("CLIENT TRACKING ON REDIRECT " + id, "+OK");
+        var writer = hubs.client(FOLLOWER);
+        for (var i = 0; i < 3; i++) {
+            hubs.handOver();
+            one.expect(">[invalidate, nil]");
+            other.expect("[message, __redis__:invalidate, nil]");
+            redirecting.check("EXISTS a" + i, ":0");
+            writer.check("SET a%d 1".formatted(i), "+OK");
+            one.expect(">[invalidate, [a%d]]".formatted(i));
+            other.expect("[message, __redis__:invalidate, [a%d]]".formatted(i));
+        }
+    }
+
+    @Test
+    void aMonitorFollowsThePrimary() throws IOException {
+        one.check("MONITOR", "+OK");
+        hubs.handOver();
+        other.check("INCR watched", ":1");
+        var line = one.next();
+        while (!line.endsWith("INCR watched")) {
+            assertThat(line).startsWith("+");
+            line = one.next();
+        }
+    }
+
+    @Test
+    void aSlowReaderLeavesWithAllItsReplies() throws IOException {
+        one.check("SETRANGE large 999999 x", ":1000000");
+        one.raw("GET large\r\n".repeat(12));
+        assertThat(one.next().length()).isEqualTo(1_000_000);
+        var old = hubs.primary();
+        hubs.handOver();
+        eventually(() -> assertThat(hubs.status(old).tunnels()).isZero());
+        for (var i = 1; i < 12; i++) {
+            assertThat(one.next().length()).isEqualTo(1_000_000);
+        }
+    }
+}
