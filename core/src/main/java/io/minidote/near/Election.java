@@ -80,6 +80,10 @@ public final class Election {
 
         boolean isConnected;
 
+        /// Whether it has greeted on this connection. Until then it may be a new process, which
+        /// reads its data and answers no tunnel.
+        boolean hasGreeted;
+
         /// From a refused connection until its next greeting.
         boolean isDown;
 
@@ -100,6 +104,11 @@ public final class Election {
         @Nullable Stance told;
 
         VectorClock clock = VectorClock.EMPTY;
+
+        /// The latest own claim that it has told, and the latest that it has given up.
+        @Nullable Claim claimed;
+
+        @Nullable Claim givenUp;
 
         /// Its clock when it began to follow the claim that gathers here.
         @Nullable VectorClock needed;
@@ -184,6 +193,7 @@ public final class Election {
                 member.isCut = false;
             }
             member.isConnected = isConnected.test(name);
+            member.hasGreeted &= member.isConnected;
             member.refuses = !member.isConnected && isDown.test(name);
             if (member.refuses && !member.isDown) {
                 member.isDown = true;
@@ -197,6 +207,7 @@ public final class Election {
         var member = members.get(name);
         if (member != null) {
             member.isConnected = false;
+            member.hasGreeted = false;
         }
     }
 
@@ -210,6 +221,12 @@ public final class Election {
             member.hasParted = false;
             member.told = greeting.stance();
             member.clock = greeting.clock();
+            member.hasGreeted = true;
+            if (member.claimed != null && !greeting.stance().follows(member.claimed)) {
+                member.givenUp = member.claimed;
+            }
+            member.claimed =
+                    greeting.stance().claim().filter(it -> it.node().equals(name)).orElse(null);
         }
     }
 
@@ -290,8 +307,7 @@ public final class Election {
             if (told != null
                     && claim != null
                     && (claim.node().equals(each.getKey())
-                            || told.forwards()
-                                    && isOutOfReach(claim.node(), each.getValue().heardAt))) {
+                            || told.forwards() && isOutOfReach(claim, each.getValue().heardAt))) {
                 var offer = new Offer(claim, each.getKey());
                 best = best == null || rank.compare(offer, best) > 0 ? offer : best;
             }
@@ -303,12 +319,13 @@ public final class Election {
         return offer.claim().stage() == Stage.GATHERING && stance.follows(offer.claim());
     }
 
-    /// Whether a member may be running, although this node does not hear it.
+    /// Whether a claim may still hold, although this node does not hear its claimant.
     ///
     /// @param toldAt the time of the greeting that names it, by [#running]
-    private boolean isOutOfReach(String name, long toldAt) {
-        var member = members.get(name);
+    private boolean isOutOfReach(Claim claim, long toldAt) {
+        var member = members.get(claim.node());
         return member != null
+                && (member.givenUp == null || !member.givenUp.is(claim))
                 && !isPresent(member)
                 && (!member.isDown || toldAt - member.downAt >= NOTICE);
     }
@@ -316,7 +333,7 @@ public final class Election {
     /// Whether a member could make a claim: it follows none, or one that it is about to lose, or
     /// one that this node hears itself.
     private boolean isFree(Member member, Stance told) {
-        return told.claim().filter(it -> isOutOfReach(it.node(), member.heardAt)).isEmpty();
+        return told.claim().filter(it -> isOutOfReach(it, member.heardAt)).isEmpty();
     }
 
     private void endIfDue(@Nullable Offer best, Fitness fitness, boolean awaitsCopies) {
@@ -404,7 +421,7 @@ public final class Election {
         return (gathers || fitness != Fitness.STOPPING)
                 && copiesFor()
                         .map(members::get)
-                        .filter(it -> it.isConnected && running - it.heardAt < FORWARDING)
+                        .filter(it -> it.hasGreeted && running - it.heardAt < FORWARDING)
                         .isPresent();
     }
 
@@ -450,7 +467,7 @@ public final class Election {
         var via = offer == null ? null : members.get(offer.via());
         return offer == null
                         || via == null
-                        || !via.isConnected
+                        || !via.hasGreeted
                         || offer.claim().stage() == Stage.ENDING
                 ? NearRole.SEEKING
                 : new NearRole(
@@ -492,6 +509,11 @@ public final class Election {
     /// The members that may have a primary of their own.
     public List<String> outOfReach() {
         return names(member -> !isPresent(member) && !isStillDown(member));
+    }
+
+    /// The members that are not heard. A test cut at their end leaves their links connected.
+    public List<String> silent() {
+        return names(member -> !isHeard(member));
     }
 
     /// The members whose processes have ended, or have not greeted since their start.

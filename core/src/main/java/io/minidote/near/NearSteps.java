@@ -86,12 +86,14 @@ public final class NearSteps {
     /// @param copiesFor the member that has to learn of each copy here
     /// @param present the ways to the members that have greeted
     /// @param counted the hubs whose echoes have [NearMessage.Echo#isMember]
+    /// @param silent the members to which no tunnel leads, even if their links are connected
     public record Decision(
             Lease lease,
             Map<String, VectorClock> followers,
             Optional<String> copiesFor,
             List<Route> present,
-            Set<String> counted) {
+            Set<String> counted,
+            List<String> silent) {
 
         public boolean serves() {
             return lease.role().kind() == Kind.PRIMARY;
@@ -173,7 +175,8 @@ public final class NearSteps {
                         election.followers(),
                         election.copiesFor(),
                         election.present(),
-                        nearness.counted());
+                        nearness.counted(),
+                        election.silent());
         host.carryOut(decision, now);
         followClaim(decision.lease().role());
         welcome(decision);

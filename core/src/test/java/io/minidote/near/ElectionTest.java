@@ -117,6 +117,27 @@ class ElectionTest implements Election.Output {
     }
 
     @Test
+    void aNewConnectionLeadsToThePrimaryOnlyAfterItsGreeting() {
+        hear("a", OF_A);
+        election.disconnected("a");
+        step();
+        assertThat(election.role()).isEqualTo(NearRole.SEEKING);
+
+        hear("a", OF_A);
+        assertThat(election.role().kind()).isEqualTo(Kind.FOLLOWER);
+    }
+
+    @Test
+    void aClaimThatWasGivenUpIsNotFollowedThroughAMember() {
+        hear("a", OF_A);
+        hear("c", OF_A);
+        hear("a", null);
+        election.part("a", false);
+        step();
+        assertThat(election.role().kind()).isEqualTo(Kind.GATHERING);
+    }
+
+    @Test
     void aMemberThatRefusesNoMoreMayHaveAPrimaryOfItsOwn() {
         refuse("a");
         assertThat(election.down()).containsExactly("a");

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 /// loses its connection. Runs on the thread of the election.
 final class Farewells {
 
-    /// The time for other members to take back the sessions that pass through these two.
+    /// The time for other members to take back the sessions that pass through these two. It follows
+    /// the answer, and grows by the time that this took.
     private static final long GRACE_NANOS = Duration.ofMillis(50).toNanos();
 
     /// An unanswered farewell is given up after this time.
@@ -23,10 +24,16 @@ final class Farewells {
         final CompletableFuture<Boolean> parted;
         final long began = System.nanoTime();
         boolean isAnswered;
+        long graceEnds;
 
         Cut(String peer, CompletableFuture<Boolean> parted) {
             this.peer = peer;
             this.parted = parted;
+        }
+
+        void answered(long now) {
+            isAnswered = true;
+            graceEnds = now + GRACE_NANOS + (now - began);
         }
     }
 
@@ -49,7 +56,9 @@ final class Farewells {
 
     void received(String peer, NearMessage.Farewell farewell) {
         if (farewell.isAnswer()) {
-            cuts.forEach(cut -> cut.isAnswered |= cut.peer.equals(peer));
+            cuts.stream()
+                    .filter(cut -> cut.peer.equals(peer))
+                    .forEach(cut -> cut.answered(System.nanoTime()));
         } else {
             owed.put(peer, System.nanoTime());
         }
@@ -64,7 +73,7 @@ final class Farewells {
                                         && node.send(
                                                 each.getKey(), new NearMessage.Farewell(true)));
         for (var cut : cuts) {
-            if (cut.isAnswered && isUnused(cut.peer) && now - cut.began >= GRACE_NANOS) {
+            if (cut.isAnswered && isUnused(cut.peer) && now - cut.graceEnds >= 0) {
                 cut.parted.complete(true);
             }
         }

@@ -66,6 +66,7 @@ final class NearMember {
     private volatile List<NearRole.Route> present = List.of();
     private volatile Set<String> hubs = Set.of();
     private volatile Set<String> counted = Set.of();
+    private volatile List<String> silent = List.of();
     private volatile @Nullable ReplicaId copiesFor;
     private volatile long run;
     private volatile boolean awaitsView = true;
@@ -89,7 +90,7 @@ final class NearMember {
         this.doors = doors;
         this.connected = connected;
         self = node.replica().name();
-        tunnels = new Tunnels(self, node::send, connected::contains, this::acceptor);
+        tunnels = new Tunnels(self, node::send, this::reaches, this::acceptor);
         catchUps = new CatchUps(node);
         farewells = new Farewells(node, tunnels);
         run = ThreadLocalRandom.current().nextLong();
@@ -160,6 +161,10 @@ final class NearMember {
     void disconnected(String peer) {
         tunnels.over(peer).forEach(OpenTunnel::fail);
         inputs.add(() -> steps.disconnected(peer));
+    }
+
+    private boolean reaches(String peer) {
+        return connected.contains(peer) && !silent.contains(peer);
     }
 
     private Optional<Function<Tunnel, Tunnel.Listener>> acceptor(long meant) {
@@ -430,6 +435,7 @@ final class NearMember {
             copiesFor = decision.copiesFor().flatMap(NearMember.this::replicaOf).orElse(null);
             present = decision.present();
             counted = decision.counted();
+            silent = decision.silent();
             var follows = decision.lease().role().kind() == Kind.FOLLOWER;
             var keepsClients = follows && node.isReadOnly();
             show(keepsClients ? Lease.unlimited(NearRole.of(Kind.WITHDRAWN)) : decision.lease());

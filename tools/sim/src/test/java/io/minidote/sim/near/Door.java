@@ -117,7 +117,7 @@ final class Door {
         }
         var relay = new Relay(request, route);
         tunnels.add(relay);
-        if (!process.isConnected(route.via())) {
+        if (!process.reaches(route.via())) {
             closed(relay);
             return;
         }
@@ -185,7 +185,7 @@ final class Door {
         sendTo(
                 relay.route.via(),
                 via -> {
-                    if (via.process.isConnected(to)) {
+                    if (via.process.reaches(to)) {
                         via.sendTo(to, message);
                     } else if (isAnswered) {
                         via.sendTo(self, end -> end.closed(relay));

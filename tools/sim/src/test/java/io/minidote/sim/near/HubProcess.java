@@ -83,6 +83,7 @@ final class HubProcess implements NearSteps.Host {
     private Stage stage;
     private Lease lease = Lease.unlimited(NearRole.SEEKING);
     private Set<String> counted = Set.of();
+    private List<String> silent = List.of();
     private @Nullable String copiesFor;
     private VectorClock confirmed = VectorClock.EMPTY;
     private VectorClock working;
@@ -262,16 +263,25 @@ final class HubProcess implements NearSteps.Host {
             steps.part(peer, true);
             send(peer, new NearMessage.Farewell(false));
         });
-        later(
-                50 * MS,
-                () ->
-                        when(
-                                () -> answered.contains(peer) && !door.hasTunnelsOver(peer),
-                                CUT_MICROS,
-                                () -> {
-                                    cut.add(peer);
-                                    lose(peer);
-                                }));
+        var began = world.micros();
+        when(
+                () -> answered.contains(peer),
+                CUT_MICROS,
+                () -> later(50 * MS + world.micros() - began, () -> cutWhenUnused(peer)));
+    }
+
+    private void cutWhenUnused(String peer) {
+        when(
+                () -> !door.hasTunnelsOver(peer),
+                CUT_MICROS,
+                () -> {
+                    cut.add(peer);
+                    lose(peer);
+                });
+    }
+
+    boolean reaches(String peer) {
+        return isConnected(peer) && !silent.contains(peer);
     }
 
     boolean hasCut(String peer) {
@@ -562,6 +572,7 @@ final class HubProcess implements NearSteps.Host {
         copies.step(decision.followers(), decision.serves(), copyTime(now));
         copiesFor = decision.copiesFor().orElse(null);
         counted = decision.counted();
+        silent = decision.silent();
         var isNew = !decision.lease().role().equals(lease.role());
         lease = decision.lease();
         if (isNew) {

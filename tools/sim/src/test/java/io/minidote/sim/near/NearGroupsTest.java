@@ -44,6 +44,11 @@ class NearGroupsTest {
     }
 
     @Test
+    void seedsThatOnceFailedHold() {
+        assertHolds(LongStream.of(100_075, 100_123, 100_401, 101_323), List.of(Scenario.values()));
+    }
+
+    @Test
     void aHubThatMovesAwayLeavesItsGroup() {
         for (var seed = 0; seed < (IS_LONG ? 20 : 1); seed++) {
             var world = new World(seed, Flaw.NONE);

@@ -411,6 +411,7 @@ final class Scenarios {
 
     /// Waits end, nothing is lost or doubled, and the promise returns.
     private void overlappingFaults() {
+        var first = group.hubs.stream().map(Scenarios::process).toList();
         for (var i = 0; i < 6; i++) {
             var hub = chance.percent(50) ? group.primary() : chance.pick(group.hubs);
             before("at " + hub, Terms.BROKEN);
@@ -429,6 +430,11 @@ final class Scenarios {
             if (hub.process == null || hub.process.isStopping()) {
                 restart(hub);
             }
+        }
+        if (world.isLoaded && first.stream().noneMatch(HubProcess::isAlive)) {
+            // Nearness is not stored. If all hubs have restarted, it takes a short round trip.
+            world.isLoaded = false;
+            world.run(10_000);
         }
         after(5_000, ANY);
     }
