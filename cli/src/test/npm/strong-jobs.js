@@ -1,4 +1,4 @@
-// A BullMQ producer and a worker at each replica, on strong keys. StrongApplicationsTest runs it:
+// A BullMQ producer and a worker at each replica, on strong keys or at near hubs:
 //
 //     node strong-jobs.js QUEUE JOBS FAULTS PORT…
 //

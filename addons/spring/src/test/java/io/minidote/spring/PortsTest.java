@@ -2,18 +2,24 @@ package io.minidote.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.Minidote;
 import io.minidote.base.Bytes;
+import io.minidote.link.Ports;
+import io.minidote.near.NearRole;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.ApplicationContext;
 
 class PortsTest {
 
@@ -37,6 +43,45 @@ class PortsTest {
                     assertThat(context.getBean(Minidote.class).string("0", "a").value())
                             .isEqualTo(Bytes.of("b"));
                 });
+    }
+
+    @Test
+    @Tag("slow")
+    void nearProgramsWithRedisPortsActAsOneRedis(@TempDir Path folder) {
+        var member =
+                Programs.plain()
+                        .withPropertyValues(
+                                "minidote.nodes=kiel@127.0.0.1:%d,oslo@127.0.0.1:%d"
+                                        .formatted(Ports.free(), Ports.free()),
+                                "minidote.data.dir=" + folder + "/${minidote.node.name}",
+                                "minidote.log.segment.bytes=17MiB",
+                                "minidote.peer.near=1s",
+                                "minidote.redis.port=0");
+        member.withPropertyValues("minidote.node.name=kiel")
+                .run(kiel ->
+                        member.withPropertyValues("minidote.node.name=oslo")
+                                .run(oslo -> {
+                                    await().atMost(Duration.ofMinutes(1))
+                                            .until(() -> follows(kiel) || follows(oslo));
+                                    var follower = follows(kiel) ? kiel : oslo;
+                                    var primary = follows(kiel) ? oslo : kiel;
+                                    var port =
+                                            follower.getBean(MinidotePorts.class)
+                                                    .redis()
+                                                    .orElseThrow();
+                                    assertThat(send(port, "SET a b\r\nQUIT\r\n"))
+                                            .isEqualTo("+OK\r\n+OK\r\n");
+                                    var direct =
+                                            primary.getBean(MinidotePorts.class)
+                                                    .redis()
+                                                    .orElseThrow();
+                                    assertThat(send(direct, "INFO commandstats\r\nQUIT\r\n"))
+                                            .contains("cmdstat_set:calls=1,");
+                                }));
+    }
+
+    private static boolean follows(ApplicationContext program) {
+        return program.getBean(Minidote.class).node().nearStatus().role() == NearRole.Kind.FOLLOWER;
     }
 
     @Test
