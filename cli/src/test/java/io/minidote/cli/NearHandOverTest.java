@@ -160,6 +160,23 @@ class NearHandOverTest {
         named.expect("[named, b]");
     }
 
+    /// At the successor, `$` would skip the entries since the first attempt.
+    @Test
+    void aBlockedReaderOfAStreamKeepsItsPosition() throws IOException {
+        other.check("XADD events 1-1 f old; MONITOR", "1-1; +OK");
+        one.send("XREAD BLOCK 0 STREAMS events $");
+        hubs.awaitBlocked(1);
+        hubs.handOver();
+        hubs.awaitBlocked(1);
+        hubs.client(FOLLOWER).check("XADD events 2-1 f new", "2-1");
+        one.expect("[[events, [[2-1, [f, new]]]]]");
+        var line = other.next();
+        while (!line.endsWith("XREAD BLOCK 0 STREAMS events 1-1")) {
+            assertThat(line).startsWith("+").doesNotContain("XADD");
+            line = other.next();
+        }
+    }
+
     /// If each hand-over began the timeout anew, it would never end.
     @Test
     void aBlockedCommandKeepsItsRemainingTime() throws Exception {

@@ -10,6 +10,7 @@ import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// Continues a session that comes from another node, and keeps it from reading older data than it
 /// has seen there. Runs on the connection's event loop.
@@ -65,15 +66,17 @@ final class SessionArrival {
 
     private CompletableFuture<Boolean> await(VectorClock seen) {
         var isCovered = new CompletableFuture<Boolean>();
-        var deadline = Instant.now().plus(client.door().options().sessionTimeout());
+        var patience = client.door().options().sessionTimeout();
         client.replica()
                 .await(
                         seen,
-                        deadline,
-                        response -> {
-                            isCovered.complete(response instanceof Response.Covered);
-                            client.wake();
-                        });
+                        Instant.now().plus(patience),
+                        response -> isCovered.complete(response instanceof Response.Covered));
+        // A closing connection drops the requests that the replica has not accepted.
+        var _ =
+                isCovered
+                        .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenRun(client::wake);
         return isCovered;
     }
 

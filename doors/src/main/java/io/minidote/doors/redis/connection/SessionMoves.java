@@ -232,7 +232,7 @@ final class SessionMoves {
                 || host != null && !host.isReleased()) {
             return;
         }
-        if (host == null && role.kind() != Kind.FOLLOWER) {
+        if (host == null && (role.kind() != Kind.FOLLOWER || place.runsAll(role))) {
             proceed();
         } else if (!parts.canMove() || !incoming.canBeTaken()) {
             client.endWhileClientSends();
@@ -276,7 +276,7 @@ final class SessionMoves {
 
     private void unpark(NearRole role) {
         var session = Objects.requireNonNull(packed);
-        if (role.kind() == Kind.FOLLOWER) {
+        if (role.kind() == Kind.FOLLOWER && !place.wantsHome()) {
             packed = null;
             send(session, role.route());
         } else if (role.kind() != Kind.SEEKING && role.kind() != Kind.ENDING) {
