@@ -163,7 +163,8 @@ class NearHandOverTest {
     /// At the successor, `$` would skip the entries since the first attempt.
     @Test
     void aBlockedReaderOfAStreamKeepsItsPosition() throws IOException {
-        other.check("XADD events 1-1 f old; MONITOR", "1-1; +OK");
+        other.check("XADD events 1-1 f old", "1-1");
+        other.check("MONITOR", "+OK");
         one.send("XREAD BLOCK 0 STREAMS events $");
         hubs.awaitBlocked(1);
         hubs.handOver();
