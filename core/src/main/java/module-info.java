@@ -55,6 +55,7 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.http,
             io.minidote.node,
+            io.minidote.search,
             io.minidote.sim;
     exports io.minidote.shard to
             io.minidote.benchmark,
