@@ -255,6 +255,22 @@ class NearRelayTest {
     }
 
     @Test
+    void theConnectionsOfAUserCloseAtEveryNode() throws IOException {
+        direct.check("ACL SETUSER eve on >secret ~* +@all", "+OK");
+        var relayed = hubs.client(FOLLOWER);
+        var reader = hubs.client(hubs.otherFollower());
+        relayed.check("AUTH eve secret; SET a 1", "+OK; +OK");
+        reader.check("AUTH eve secret; READONLY", "+OK; +OK");
+        one.check("AUTH eve secret", "+OK");
+
+        other.check("CLIENT KILL USER eve", ":1");
+        for (var client : List.of(relayed, reader, one)) {
+            client.expect("closed");
+        }
+        other.check("ACL DELUSER eve", ":1");
+    }
+
+    @Test
     void aUserHasItsRightsAtEveryNode() throws IOException {
         other.check("ACL SETUSER ann on >secret ~ann:* +@read +info +reset", "+OK");
         one.check("AUTH ann secret; GET ann:a", "+OK; nil");

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.connection.Connection;
+import io.minidote.doors.redis.control.ClientKills;
 import io.minidote.doors.redis.control.ServerCommands;
 import io.minidote.doors.redis.relay.HostChannel;
 import io.minidote.doors.redis.relay.HostEnd;
@@ -149,5 +150,10 @@ record NearSessions(
     @Override
     public void scripts(List<Bytes> texts) {
         door.scripts().adopt(texts);
+    }
+
+    @Override
+    public void kill(List<Bytes> filters) {
+        ClientKills.adopt(door, filters);
     }
 }

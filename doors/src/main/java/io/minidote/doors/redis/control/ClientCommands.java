@@ -13,7 +13,6 @@ import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.connection.Greeting;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.doors.users.UserData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +64,7 @@ public final class ClientCommands {
                             "client|kill address|ADDR|LADDR|ID|TYPE|USER|MAXAGE|SKIPME [value] …",
                             Manner.ADMINISTERS,
                             "Closes connections and returns their number.",
-                            ClientCommands::kill,
+                            ClientKills::kill,
                             Trait.FOR_KNOWN_USERS,
                             Trait.OF_CLIENTS),
                     CLIENT.flow(
@@ -212,95 +211,17 @@ public final class ClientCommands {
                         .collect(Collectors.joining()));
     }
 
-    private static boolean isType(String type) {
+    static boolean isType(String type) {
         return List.of("normal", "master", "replica", "slave", "pubsub").contains(type);
     }
 
-    private static boolean isOf(String type, Connected connection) {
+    static boolean isOf(String type, Connected connection) {
         return type.equals(connection.clientInfo().hears() ? "pubsub" : "normal");
     }
 
-    private static Answer unknownType(Request request, int word) {
+    static Answer unknownType(Request request, int word) {
         return Answer.error(
                 "Unknown client type '%s'".formatted(Errors.shortened(request.word(word))));
-    }
-
-    private static Answer kill(Connection connection, Request request) {
-        if (request.size() == 3) {
-            var address = request.word(2).text();
-            var killed = kill(connection, each -> each.clientInfo().remote().equals(address));
-            return killed == 0 ? Answer.error("No such client") : Answer.OK;
-        }
-        Predicate<Connected> wanted = _ -> true;
-        var skipMe = true;
-        for (var i = 2; i < request.size(); i += 2) {
-            if (i + 1 == request.size()) {
-                return Errors.SYNTAX;
-            }
-            var word = request.word(i + 1).text();
-            switch (request.keyword(i)) {
-                case "ID" -> {
-                    var id = request.word(i + 1).integer();
-                    if (id.isEmpty() || id.getAsLong() < 1) {
-                        return Answer.error("client-id should be greater than 0");
-                    }
-                    wanted = wanted.and(each -> each.clientInfo().id == id.getAsLong());
-                }
-                case "TYPE" -> {
-                    var type = word.toLowerCase(Locale.ROOT);
-                    if (!isType(type)) {
-                        return unknownType(request, i + 1);
-                    }
-                    wanted = wanted.and(each -> isOf(type, each));
-                }
-                case "USER" -> {
-                    var data = UserData.of(connection.door().replica().view());
-                    if (connection.door().users().find(data, request.word(i + 1)).isEmpty()) {
-                        return Answer.error("No such user '%s'".formatted(Errors.shortened(word)));
-                    }
-                    wanted = wanted.and(each -> each.clientInfo().user.equals(word));
-                }
-                case "ADDR" -> wanted = wanted.and(each -> each.clientInfo().remote().equals(word));
-                case "LADDR" -> wanted = wanted.and(each -> each.clientInfo().local().equals(word));
-                case "MAXAGE" -> {
-                    var seconds = request.word(i + 1).integer();
-                    if (seconds.isEmpty()) {
-                        return Answer.error("maxage is not an integer or out of range");
-                    }
-                    if (seconds.getAsLong() < 1) {
-                        return Answer.error("maxage should be greater than 0");
-                    }
-                    wanted = wanted.and(each -> each.clientInfo().age() >= seconds.getAsLong());
-                }
-                case "SKIPME" -> {
-                    switch (request.keyword(i + 1)) {
-                        case "YES" -> skipMe = true;
-                        case "NO" -> skipMe = false;
-                        default -> {
-                            return Errors.SYNTAX;
-                        }
-                    }
-                }
-                default -> {
-                    return Errors.SYNTAX;
-                }
-            }
-        }
-        return Answer.number(
-                kill(connection, skipMe ? wanted.and(each -> each != connection) : wanted));
-    }
-
-    /// Closes connections: one's own when this is answered.
-    private static int kill(Connection connection, Predicate<Connected> wanted) {
-        var killed = connection.door().connections().stream().filter(wanted).toList();
-        for (var each : killed) {
-            if (each == connection) {
-                connection.endAfterThis();
-            } else {
-                each.close();
-            }
-        }
-        return killed.size();
     }
 
     private static Answer pause(Connection connection, Request request) {

@@ -21,6 +21,9 @@ public final class HostEnd extends TunnelEnd {
         void settings(List<Bytes> words);
 
         void scripts(List<Bytes> texts);
+
+        /// Takes the filters of CLIENT KILL.
+        void kill(List<Bytes> filters);
     }
 
     private final EventLoop loop;
@@ -44,6 +47,10 @@ public final class HostEnd extends TunnelEnd {
             case SETTINGS -> {
                 // At once, because the reply to CONFIG SET may follow on another tunnel.
                 host.settings(decode(value, MovingSession::readWords));
+                tunnel.close();
+            }
+            case KILL -> {
+                host.kill(decode(value, MovingSession::readWords));
                 tunnel.close();
             }
             case SCRIPTS -> {

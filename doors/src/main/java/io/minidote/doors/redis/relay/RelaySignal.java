@@ -36,7 +36,10 @@ enum RelaySignal {
     SETTINGS,
 
     /// The same for the texts of scripts.
-    SCRIPTS;
+    SCRIPTS,
+
+    /// The same for the filters of CLIENT KILL.
+    KILL;
 
     /// By the kinds of their pieces, from 1.
     private static final List<RelaySignal> ALL =
@@ -50,7 +53,8 @@ enum RelaySignal {
                     RELEASE,
                     RETURN,
                     SETTINGS,
-                    SCRIPTS);
+                    SCRIPTS,
+                    KILL);
 
     /// @throws IndexOutOfBoundsException for an unknown kind
     static RelaySignal of(int kind) {

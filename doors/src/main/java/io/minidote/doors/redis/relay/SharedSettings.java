@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Passes on what a primary has only in memory, so that its successor acts like it: the values of
-/// CONFIG SET, and the scripts of EVAL. For any thread.
+/// CONFIG SET, and the scripts of EVAL. It passes CLIENT KILL on, too. For any thread.
 public final class SharedSettings {
 
     /// The end of a tunnel that carries one value. The receiver closes it.
@@ -56,6 +56,15 @@ public final class SharedSettings {
         keep(changes);
         if (group.role(System.nanoTime()).kind() == NearRole.Kind.PRIMARY) {
             group.members().forEach(member -> send(member, changes));
+        }
+    }
+
+    /// A primary has the other members close their connections that match the filters.
+    public void spreadKill(List<Bytes> filters) {
+        if (group.role(System.nanoTime()).kind() == NearRole.Kind.PRIMARY) {
+            for (var member : group.members()) {
+                var _ = deliver(member, RelaySignal.KILL, filters);
+            }
         }
     }
 
