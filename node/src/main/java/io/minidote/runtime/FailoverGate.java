@@ -278,7 +278,11 @@ public final class FailoverGate implements Failover {
                         var _ = release(held);
                     }
                 };
-        var _ = settle(node).thenRun(() -> leave.accept(ended));
+        // The members close the tunnels of a hub as soon as it has left.
+        var _ =
+                near.handOver(Durations.fraction(node.options().drainTimeout(), 2))
+                        .thenCompose(_ -> settle(node))
+                        .thenRun(() -> leave.accept(ended));
     }
 
     private void holdForMerge(Consumer<Input> replica) {

@@ -68,6 +68,13 @@ public final class NearHost implements NearGroup {
         }
     }
 
+    /// Completes when a node that holds its clients has handed the lead and the sessions over, or
+    /// after a time. The node may go on afterwards.
+    public CompletableFuture<?> handOver(Duration limit) {
+        var here = member;
+        return here == null ? CompletableFuture.completedFuture(true) : here.whenUnneeded(limit);
+    }
+
     /// Takes the sessions off the link to a peer, before that is cut for a test.
     public CompletableFuture<?> part(String peer) {
         var here = member;

@@ -80,6 +80,7 @@ final class NearMember {
 
     // Only the thread uses the rest.
     private final NearSteps steps;
+    private final List<CompletableFuture<Boolean>> departures = new ArrayList<>();
     private String lastPrimary = "";
     private long changes;
     private long checkedAt = System.nanoTime();
@@ -118,6 +119,15 @@ final class NearMember {
         wake();
         left.copy().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS).join();
         left.complete(false); // a stop waits only once
+    }
+
+    /// Completes when no member needs this one. The fitness of the node must be that of a stop.
+    CompletableFuture<?> whenUnneeded(Duration limit) {
+        var unneeded = new CompletableFuture<Boolean>();
+        inputs.add(() -> departures.add(unneeded));
+        return hasEnded
+                ? CompletableFuture.completedFuture(true)
+                : unneeded.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     CompletableFuture<?> part(String peer) {
@@ -273,7 +283,7 @@ final class NearMember {
                                     ? NearRole.of(Kind.WITHDRAWN)
                                     : NearRole.ALONE));
             awaitsView = fitness == Fitness.LOADING;
-            noteDeparture(wasLeaving);
+            noteDeparture(true, wasLeaving);
             return awaitsView ? NearSteps.HURRY : NearSteps.REST;
         }
         awaitsView = !steps.isCalm();
@@ -281,8 +291,8 @@ final class NearMember {
         report(steps.group());
         keepTunnels(now);
         var isParting = farewells.step(now);
-        noteDeparture(wasLeaving && tunnels.size() == 0 && !steps.isNeeded());
-        return isParting || isLeaving ? NearSteps.HURRY : pause;
+        noteDeparture(tunnels.size() == 0 && !steps.isNeeded(), wasLeaving);
+        return isParting || isLeaving || !departures.isEmpty() ? NearSteps.HURRY : pause;
     }
 
     private Set<String> hubsOf(View view) {
@@ -328,8 +338,12 @@ final class NearMember {
         }
     }
 
-    private void noteDeparture(boolean isUnneeded) {
+    private void noteDeparture(boolean isUnneeded, boolean wasLeaving) {
         if (isUnneeded) {
+            departures.forEach(each -> each.complete(true));
+        }
+        departures.removeIf(CompletableFuture::isDone);
+        if (isUnneeded && wasLeaving) {
             left.complete(true);
         }
     }
