@@ -100,9 +100,11 @@ class NearHandOverTest {
         });
     }
 
-    /// HELLO and MODULE LIST show the id of the client, and the modules of the server.
+    /// HELLO and MODULE LIST show the id of the client, and the modules of the server. The one
+    /// WAIT, which precedes a faulty HELLO, counts the other nodes.
     private static String withoutServer(String reply) {
-        return reply.replaceFirst("(\"id\", :\\d+, \"mode\"|\"ReJSON\", \"ver\").*", "");
+        return reply.replaceFirst("(\"id\", :\\d+, \"mode\"|\"ReJSON\", \"ver\").*", "")
+                .replaceFirst(":[0-2](?=, -ERR Syntax error in HELLO)", ":0");
     }
 
     @Test
