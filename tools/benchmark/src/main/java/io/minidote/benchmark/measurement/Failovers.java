@@ -83,8 +83,8 @@ final class Failovers {
             var servers = group.systems().getFirst();
             if (system instanceof Redis redis) {
                 try (var sentinels = new Sentinels(redis, servers.port(), bench.freshFolder())) {
-                    Address named = () -> Sentinels.primary(sentinels.port());
-                    return longestWait(bench, servers.pids().getFirst(), failure, named);
+                    return longestWait(
+                            bench, servers.pids().getFirst(), failure, sentinels::primary);
                 }
             }
             var primary = servers.ports().indexOf(Near.primary(servers));

@@ -10,10 +10,10 @@ import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.NodeProgram;
 import io.minidote.benchmark.system.Programs.Program;
 import io.minidote.benchmark.system.Redis;
-import io.minidote.benchmark.system.Sentinels;
 import io.minidote.benchmark.system.Started;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.benchmark.workload.Workload;
+import io.minidote.client.InfoFields;
 import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
 import java.io.IOException;
@@ -57,18 +57,21 @@ public record Near() implements Measurement {
         return rows;
     }
 
-    /// The port of the server that runs the commands, once all name the same one.
+    /// The port of the server that runs the commands, once the others follow it.
     static int primary(Started system) throws IOException, InterruptedException {
         if (system.writers() == 1 || system.name().equals(APART.name())) {
             return system.port();
         }
         for (var until = Instant.now().plus(Started.PATIENCE); Instant.now().isBefore(until); ) {
-            var named = new ArrayList<Integer>();
-            for (var port : system.ports()) {
-                named.add(Sentinels.primary(port));
+            var roles = new ArrayList<String>();
+            for (var i = 0; i < SERVERS; i++) {
+                try (var node = system.connect(i)) {
+                    roles.add(InfoFields.ask(node, "minidote").text("near_role"));
+                }
             }
-            if (Collections.frequency(named, named.getFirst()) == SERVERS) {
-                return named.getFirst();
+            if (Collections.frequency(roles, "follower") == SERVERS - 1
+                    && roles.contains("primary")) {
+                return system.ports().get(roles.indexOf("primary"));
             }
             Thread.sleep(Duration.ofMillis(50));
         }

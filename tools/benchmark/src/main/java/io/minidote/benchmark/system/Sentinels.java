@@ -43,19 +43,16 @@ public final class Sentinels implements AutoCloseable {
         }
     }
 
-    /// The port of the primary that a Sentinel names. A node of Minidote answers this, too.
-    public static int primary(int sentinel) throws IOException {
-        try (var connection = RespConnection.open(NodePlace.HOST, sentinel, Started.PATIENCE)) {
+    /// The port of the primary that the first of them names.
+    public int primary() throws IOException {
+        try (var connection =
+                RespConnection.open(NodePlace.HOST, ports.getFirst(), Started.PATIENCE)) {
             return Integer.parseInt(
                     connection
                             .call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", SERVICE)
                             .texts()
                             .getLast());
         }
-    }
-
-    public int port() {
-        return ports.getFirst();
     }
 
     private void start(Redis redis, int port, int primary, Path folder) throws IOException {
