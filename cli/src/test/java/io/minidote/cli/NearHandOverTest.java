@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,8 +59,8 @@ class NearHandOverTest {
         hubs.closeClients();
     }
 
-    /// The conversations that watch no keys, and show nothing that differs between nodes, such as
-    /// clocks, cursors and the ids of stream entries.
+    /// The conversations that show nothing that differs between nodes, such as clocks, cursors and
+    /// the ids of stream entries.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -83,21 +84,49 @@ class NearHandOverTest {
     void commandsAreAnsweredAsByALoneNode(String name) throws Exception {
         var lines = Files.readAllLines(CONVERSATIONS.resolve(name + ".txt"));
         hubs.handOverDuring(() -> {
-            var clients = new HashMap<String, InlineClient>();
-            for (var i = 0; i < lines.size(); i++) {
-                if (lines.get(i).matches("[a-z]*> .*")) {
-                    var said = lines.get(i).split("> ", 2);
-                    if (!clients.containsKey(said[0])) {
-                        clients.put(said[0], hubs.client(FOLLOWER));
-                    }
-                    clients.get(said[0]).raw(said[1] + "\r\n");
-                    assertThat(withoutServer(clients.get(said[0]).reply()))
-                            .as("%s.txt:%d %s", name, i + 1, lines.get(i))
-                            .isEqualTo(withoutServer(lines.get(i + 1)));
-                }
+            try {
+                replay(name, lines);
+            } finally {
+                endCalm();
             }
             return null;
         });
+    }
+
+    /// A hand-over ends watches and interactive transactions, and other nodes keep their scripts
+    /// after a flush. So the primary stays from such a command to the end of its paragraph.
+    private static void replay(String name, List<String> lines) throws IOException {
+        var clients = new HashMap<String, InlineClient>();
+        for (var i = 0; i < lines.size(); i++) {
+            if (lines.get(i).isEmpty()) {
+                endCalm();
+            } else if (lines.get(i).matches("[a-z]*> .*")) {
+                var said = lines.get(i).split("> ", 2);
+                if (said[1].matches("(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH).*")) {
+                    hubs.calm.lock();
+                }
+                if (!clients.containsKey(said[0])) {
+                    clients.put(said[0], hubs.client(FOLLOWER));
+                }
+                clients.get(said[0]).raw(said[1] + "\r\n");
+                assertThat(withoutTime(said[1], withoutServer(clients.get(said[0]).reply())))
+                        .as("%s.txt:%d %s", name, i + 1, lines.get(i))
+                        .isEqualTo(withoutTime(said[1], withoutServer(lines.get(i + 1))));
+            }
+        }
+    }
+
+    private static void endCalm() {
+        for (var holds = hubs.calm.getHoldCount(); holds > 0; holds--) {
+            hubs.calm.unlock();
+        }
+    }
+
+    /// Seconds pass during hand-overs.
+    private static String withoutTime(String request, String reply) {
+        return request.matches("(TTL|OBJECT IDLETIME) .*")
+                ? reply.replaceFirst("^:\\d+$", "seconds")
+                : reply;
     }
 
     /// HELLO and MODULE LIST show the id of the client, and the modules of the server. The one

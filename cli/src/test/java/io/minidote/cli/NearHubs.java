@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// Three near hubs in the JVM of the test, numbered from 0, and the clients of one test.
 final class NearHubs implements AutoCloseable {
@@ -21,6 +22,9 @@ final class NearHubs implements AutoCloseable {
     static final int FOLLOWER = 2;
 
     final ShardsInTest nodes;
+
+    /// The work of [#handOverDuring] takes it to keep its primary for a while.
+    final ReentrantLock calm = new ReentrantLock(true);
 
     private final List<InlineClient> clients = new ArrayList<>();
 
@@ -111,7 +115,12 @@ final class NearHubs implements AutoCloseable {
     void handOverDuring(Callable<?> work) throws Exception {
         var running = inBackground(work);
         do {
-            handOver();
+            calm.lock();
+            try {
+                handOver();
+            } finally {
+                calm.unlock();
+            }
         } while (!running.isDone());
         running.get();
     }
