@@ -163,6 +163,10 @@ public final class CommandDispatcher {
         }
         var rejected = admission.rejection(command, request);
         if (rejected.isPresent()) {
+            // A host may have become read-only since the session was asked.
+            if (rejected.get().equals(Errors.READ_ONLY) && diverts(route, request)) {
+                return;
+            }
             door.commandStats().rejected(command);
             reject(command, rejected.get());
             return;
