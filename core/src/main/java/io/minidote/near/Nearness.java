@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 ///
 /// Load only lengthens round trips. So one short round trip makes a hub near, and only many minutes
 /// of long ones withdraw that. A hub that counts this one as a member is near, too, until such
-/// minutes have passed. A restarted hub thus learns its group from the first echo, whatever it
-/// measures.
+/// minutes have passed. A restarted hub thus learns its group from the first echo of a member, even
+/// if that round trip is long.
 ///
 /// All times are nanoseconds since any beginning.
 public final class Nearness {
