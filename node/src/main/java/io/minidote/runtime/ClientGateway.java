@@ -239,8 +239,13 @@ public final class ClientGateway {
             }
         }
         refusals.note(response);
+        callBack(request::answer, response);
+    }
+
+    /// A caller's mistake harms only its own request.
+    static void callBack(Consumer<Response> answer, Response response) {
         try {
-            request.answer(response);
+            answer.accept(response);
         } catch (Exception | AssertionError | LinkageError thrown) {
             LOG.error("request callback failed on response {}", response, thrown);
         }

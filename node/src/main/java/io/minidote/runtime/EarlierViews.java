@@ -82,7 +82,7 @@ public final class EarlierViews {
                             response = explain(incarnation, failed);
                         }
                         end(made);
-                        answer.accept(response);
+                        ClientGateway.callBack(answer, response);
                     });
         } else {
             answer.accept(

@@ -61,6 +61,27 @@ class EarlierViewsTest {
     }
 
     @Test
+    void callbackThatThrowsDoesNotStopTheNode() throws IOException, InterruptedException {
+        try (var nodes = nodes("a").openAll()) {
+            var node = nodes.get("a");
+            var first = added(node, "first");
+            added(node, "second");
+            var caller = new CompletableFuture<Thread>();
+            node.earlier(
+                    new PointInTime.Had(first),
+                    Scope.ALL,
+                    Instant.now().plus(LONG),
+                    _ -> {
+                        caller.complete(Thread.currentThread());
+                        throw new IllegalStateException("a mistake of the caller");
+                    });
+            assertThat(join(caller).join(LONG)).isTrue();
+            added(node, "third");
+            assertThat(node.failure()).isEmpty();
+        }
+    }
+
+    @Test
     void historyReachesBackToTheBeginningAlsoAfterARestart() throws IOException {
         try (var nodes = nodes("a").with(Setting.LOG_HISTORY_TIME, Duration.ofDays(1)).openAll()) {
             var first = added(nodes.get("a"), "first");
