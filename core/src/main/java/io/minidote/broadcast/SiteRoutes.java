@@ -31,6 +31,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A route decides cost, never correctness: the [Puller] fetches the transactions that no source
 /// sends.
+///
+/// With default settings, an entry is replaced:
+///
+/// - at once if it stops, crashes, or lacks disk space or memory for updates;
+/// - after about 1.2 s and a round trip if it is silent or forwards nothing, and after 0.2 s while
+///   a client waits for copies;
+/// - after up to 3 s if it can't apply an update;
+/// - when its site lags by a second and gets less than 16 KiB a second from it.
 public final class SiteRoutes {
 
     /// Later members of a ranking wait no longer than this one.

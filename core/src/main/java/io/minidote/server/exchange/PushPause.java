@@ -8,6 +8,9 @@ import java.time.Instant;
 ///
 /// The transactions of a pause leave in one message. Each message costs the sender and the receiver
 /// system calls and a wake-up.
+///
+/// The last transactions of a series wait for up to two pauses: 20 ms for distant peers, and 40 ms
+/// at a saturated node. A crash in that time keeps them from the peers until the node returns.
 public final class PushPause {
 
     /// With this number of bytes, a larger message saves little.

@@ -12,6 +12,9 @@ import java.util.function.Supplier;
 /// The wait of a replica that has been away for a [ClockRound]. After a round that took longer than
 /// a barrier may, a second one covers the updates of that time. The wait is stuck if nothing
 /// arrives: a replica with a full disk would wait in vain.
+///
+/// Members get 3 s to connect, of which a pause of this node takes at most 1 s. A connection that
+/// is being set up by then gets up to 5 s more, which covers a TLS handshake with a frozen member.
 final class CatchUpWait {
     /// The maximum time without progress, in greetings.
     private static final int STUCK_AFTER = 5;

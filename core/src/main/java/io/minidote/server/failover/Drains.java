@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The waits of a stopping or pausing replica until the reachable members have its view. If it
 /// reaches none and has the only copy of an update, it waits for a member: one may be reading its
 /// data.
+///
+/// Members that are reached only through others count, too.
 final class Drains {
     private static final class Draining {
         final Instant deadline;

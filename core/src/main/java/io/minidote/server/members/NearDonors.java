@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /// The preference of a replica without data for donors at its own site.
+///
+/// It asks other sites if no member of its site connects within five greetings, or none answers.
 final class NearDonors {
     /// After this number of unanswered requests, distant members are asked too.
     private static final int MOST_ATTEMPTS = 10;

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a cluster with edges all members use these reports, because whole clocks are long there. A
 /// hub without a site then counts as the only member of one. Edges are no part of the topology.
+///
+/// An unchanged clock thus crosses once a second, and a changing one reaches those members up to 20
+/// times a second.
 final class SiteReports {
     /// With each further group of this many members, reports wait one interval longer.
     private static final int MEMBERS_PER_INTERVAL = 32;
