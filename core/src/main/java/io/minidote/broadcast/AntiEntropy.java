@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each transaction that it sends is on the disk of its origin. Reported clocks decide what a peer
 /// gets; whether it is connected only decides which peer is tried first.
+///
+/// A feed to an edge exists only while that edge lacks something, because each turn passes over all
+/// feeds. A hub drops the whole exchange with an edge that disconnects.
 public final class AntiEntropy {
 
     /// Sends the messages of anti-entropy, and asks the log for frames.

@@ -21,6 +21,12 @@ import java.util.TreeMap;
 ///
 /// The hash is the sum of the hashes of the frames, each with its dots. So a replica that lacks the
 /// beginning can take it from a peer at any common mark.
+///
+/// The hash is not cryptographic, because a replica hashes every small frame, and SHA-256 would
+/// take several times as long. Without signatures, a stronger hash would not prove which member has
+/// lied either.
+///
+/// A fork also ends when one of the two replicas has fetched a newer state with the other history.
 public final class HashChains {
 
     /// The result of a comparison at the latest common mark.

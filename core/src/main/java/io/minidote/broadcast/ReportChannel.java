@@ -12,6 +12,8 @@ import java.util.SequencedMap;
 /// A report has the changes since its _base_: the latest greeting that the peer has confirmed. So
 /// each report can be read although others are lost or overtaken. Without a confirmation, as after
 /// a restart, reports are whole.
+///
+/// Subscriptions are part of the report, and are repeated until they are confirmed.
 public final class ReportChannel {
     /// The greetings that a sender keeps. A receiver keeps twice as many.
     private static final int BASES = 4;

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 ///   a client waits for copies;
 /// - after up to 3 s if it can't apply an update;
 /// - when its site lags by a second and gets less than 16 KiB a second from it.
+///
+/// Entries are announced, because a hash alone would make a returning member an entry at once. A
+/// slow entry with much data keeps its place: its neighbours can't tell it from a slow line. A
+/// change of the entry repeats at most `limit.window`.
 public final class SiteRoutes {
 
     /// Later members of a ranking wait no longer than this one.

@@ -14,6 +14,8 @@ import java.util.Set;
 /// Finds the keys of which the merge of two states leaves only updates that were concurrent with a
 /// removal. A state does not tell an eviction from another removal, so a full cache evicts them
 /// all.
+///
+/// If both states have the key, only hashes and counters are recognized.
 public final class Fragments {
 
     private static final long LARGE = 1 << 20;

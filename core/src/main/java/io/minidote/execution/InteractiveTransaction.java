@@ -34,6 +34,8 @@ import java.util.function.LongPredicate;
 /// it, so that it sees its own changes. The commit runs [#intent], which repeats all of them.
 ///
 /// Not thread-safe.
+///
+/// So everything runs twice, and a command that fails half-way ends the transaction.
 public final class InteractiveTransaction implements Writing {
 
     /// A view at a given time.

@@ -26,6 +26,8 @@ import java.util.function.Supplier;
 ///
 /// An entry is two numbers: the time, and the key's [address][ExpiryFront#address]. Names and exact
 /// times are read from the records.
+///
+/// The expiry itself is a part of the key's record. Each new deadline moves the entry here.
 public final class KeyExpiryIndex {
 
     /// The time of a key without an expiry.

@@ -11,6 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The conditions of the request in a [TransactionBuilder].
+///
+/// `ifUnchanged` compares values, not versions. A state also changes when nothing visible does, as
+/// when an element becomes stable.
+///
+/// `WATCH` registers nothing, so a client that does not watch pays nothing. The connection keeps
+/// the keys and a clock, and at `EXEC` the writer searches the recent transactions down to that
+/// clock. If more has happened than is remembered, the keys count as changed. Here each effect
+/// counts, because between `WATCH` and `EXEC` a client reads the newest state. The exception is the
+/// add of a member that a `set_aw` already has, which is cheap to detect.
 public final class RequestConditions implements Writing.Conditions {
 
     private final TransactionBuilder request;

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// merges all keys. Each further round merges the keys again that have changed here during the
 /// round before. When few are left, [#finish] merges them and replaces the objects of the working
 /// state at once.
+///
+/// Another thread writes each slice to the snapshot. A key is never divided, so a large one that
+/// changes all the time is merged once in each round. The remembered replies are merged in the last
+/// turn.
 public final class StateMerge {
 
     /// The work for a key beside the weight of its objects.

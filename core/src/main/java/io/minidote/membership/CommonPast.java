@@ -22,6 +22,10 @@ import java.util.SequencedSet;
 /// The archived log has the announcements of all its runs, and the cluster's data has the latest
 /// [RunHistory]. If they share no run, and that history has dropped earlier ones, nothing can be
 /// proved about the events before it.
+///
+/// The point of the fork is on disk before the data is archived. If the cluster has the original's
+/// event behind that point, it refuses those of the copy for good. Their reissue then waits for no
+/// removal, unless one depends on an event that has not arrived.
 public final class CommonPast {
 
     /// @param certain the cluster has the archived events up to this counter

@@ -7,6 +7,9 @@ import io.minidote.clock.HybridTime;
 /// The progress of a walk through the expiries, in the order of their times and then of the keys'
 /// addresses. Any number of keys can expire in one millisecond, so a walk can pause within it.
 ///
+/// A step counts and reports at most 10,000 expired keys, because it has to read each record. Until
+/// the walk has caught up, the numbers of keys are too high.
+///
 /// @param last the last address that has reached `millis`. The others are a millisecond behind
 public record ExpiryFront(long millis, long last) {
 

@@ -16,6 +16,9 @@ import java.util.TreeMap;
 /// ends nearest to its beginning, or one whose jump it takes back. The periods between the two must
 /// fit into that gap. They were wrong, and so was one that began later: they are moved so that they
 /// end at that beginning.
+///
+/// Across a restart, an error may go unnoticed if it is small beside the downtime, or beside the
+/// length of its period.
 public final class LogTimes {
 
     /// For a log without marks.

@@ -13,6 +13,9 @@ import java.util.Optional;
 /// Stored data may have answers without a seal. An answer of the Redis door is two byte strings,
 /// the replies in RESP2 and RESP3. The seal is an attribute of RESP3 at the start of the second
 /// string. An answer of another form follows as a third string.
+///
+/// Answers are remembered as they were written. So no second format has to be kept in step, and a
+/// repeated answer can't differ. A command that has failed has done nothing, and is not remembered.
 public record SealedAnswer(Seal seal, Bytes answer) {
 
     private static final Bytes BEFORE = Bytes.of("|1\r\n+seal\r\n+");

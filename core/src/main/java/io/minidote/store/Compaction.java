@@ -9,6 +9,10 @@ import java.util.List;
 /// A round closes the emptiest chunks, drops their free blocks, and copies their records. A copy
 /// replaces its original as an update would, so [Retired] frees that only after its last reader.
 /// Then the chunk is released.
+///
+/// The newest view advances to the version of the copies, and the replica notices nothing. A chunk
+/// returns to the system only after two collections. A long reader can make a quarter of a table
+/// unusable until it ends.
 final class Compaction {
 
     /// The work of one step, in examined slots or free blocks: about a millisecond.

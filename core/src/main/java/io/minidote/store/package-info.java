@@ -7,4 +7,7 @@
 /// to copy and nothing to look through. `KeyMapContract` runs the same histories on both.
 ///
 /// Start reading at [KeyMap], then [Table].
+///
+/// Under `-XX:MaxDirectMemorySize` the tables leave half of that memory free, at most 64 MiB.
+/// Further values go to the heap.
 package io.minidote.store;

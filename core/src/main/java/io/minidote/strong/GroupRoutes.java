@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An edge sends all its messages to its uplink, which passes them on to the leader. Each of them
 /// leaves a route back to the edge, and no checks are sent for it.
+///
+/// So a cut link costs neither a vote nor an election. Transactions need no route, because
+/// anti-entropy pulls them.
 final class GroupRoutes {
     /// The maximum number of relays of one message. It ends loops while routes change.
     static final int MOST_RELAYS = 8;

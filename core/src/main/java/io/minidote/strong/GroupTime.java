@@ -8,6 +8,9 @@ import io.minidote.server.data.GroupLag;
 /// The hybrid time follows the fastest member that writes, so it would end locks early. It still
 /// stamps the transactions of the group, and times to live count from it. A key therefore lives at
 /// least as long as its client has asked.
+///
+/// The stamps of the group can thus be ahead of its decisions. So it reports a time that is 2 s
+/// earlier than its last stamp.
 final class GroupTime {
 
     private final Host host;

@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An intent is a function and can't be sent. So a node with such a call gets a _turn_: it makes
 /// the next entry itself, and the leader waits for that.
+///
+/// A turn costs one more round trip, but a busy leader can't starve such calls.
+///
+/// Each entry records the last call of each node, so repetitions need no request ids. The answers
+/// travel in the entry, so they outlive its leader.
 final class Leader {
     /// The pause before an entry without calls, in report intervals.
     private static final int PAUSE = 4;

@@ -11,6 +11,9 @@ import java.util.Optional;
 /// An entry usually depends on all updates of the leader, so it waits for them. During a backlog it
 /// depends only on the updates that its callers have seen. That is correct if the other updates
 /// have changed nothing that the calls read: the calls then have the same results without them.
+///
+/// A backlog begins when a majority still lacks updates after a second. The history of watches
+/// shows which keys these have changed.
 final class LeaderBacklog {
     private final Host host;
     private final Quorum quorum;

@@ -5,4 +5,9 @@
 /// result of all earlier ones. So leaders and timers affect only speed.
 ///
 /// Start reading at [io.minidote.strong.Participant].
+///
+/// Each failed election extends the timeout of the next one, so a leader is also found at long
+/// round trips. A member requests the group's transactions only if a connected leader has not
+/// brought them within the usual wait. The leader's push to members without a vote has no window,
+/// so an overloaded link can carry a transaction that the member has got elsewhere.
 package io.minidote.strong;

@@ -19,6 +19,8 @@ import java.util.TreeMap;
 /// the map follows from the successors' logs, also after a crash.
 ///
 /// The reader of the archive owns it, and leaves it to the replica while a request is unanswered.
+///
+/// A transaction that depends on a pruned reissue is listed.
 public final class ReissuedDots {
 
     /// Consecutive dots that were reissued under consecutive dots.

@@ -35,6 +35,10 @@ import java.util.stream.Stream;
 /// The receiver sets the pace by its acknowledgements; at most a window is sent ahead. The window
 /// grows with each acknowledgement, up to half of `limit.window`. A chunk is sent again only if the
 /// receiver requests it after [Transit] has shown that the first copy is not on its way.
+///
+/// An existing snapshot would not do: it lacks the join of the receiver, and may be far behind.
+/// With a file, a slow receiver pins no view. The cost is the room of a snapshot at both ends, and
+/// a restart of the donor ends the transfer.
 public final class Donor {
 
     /// The window in chunks, at the beginning and after a loss.

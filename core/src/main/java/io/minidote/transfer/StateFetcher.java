@@ -25,6 +25,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Chunks go to a file in their order, and a [StateLoader] decodes that file while it grows. The
 /// transfer continues at the end of the file after a pause, an outage or a restart.
+///
+/// A state that weighs more than `memory.max` and `memory.reserve` is abandoned while it arrives.
+/// Only the incoming state is weighed: removals that are known here may shrink the result, and a
+/// replica at its limit must still be able to catch up.
+///
+/// A silent donor is replaced after [TransferMeter#OUTAGE] if another member is reachable, and
+/// after 15 s if its process has ended.
 public final class StateFetcher {
 
     /// Number of chunks on their way to the disk from which on no more are requested.

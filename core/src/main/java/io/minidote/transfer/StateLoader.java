@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// writer's thread.
 ///
 /// If the memory has no room for both, the decoded part is dropped, and only the header remains.
+///
+/// Updates may wait for about 2 s until then. The node later merges in place.
 public final class StateLoader {
 
     private final long attempt;

@@ -18,6 +18,8 @@ import java.util.Set;
 ///
 /// An [Input.Fence] passes no earlier request of any client. Later requests may pass it, but don't
 /// delay it for longer than they delay the earlier ones.
+///
+/// HTTP and Java callers together count as one client.
 public final class RequestLine {
     /// This number of brief requests counts as one other input.
     private static final int BRIEF_FOR_ONE = 8;

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// The time is measured, because the size of a request says little about its work. The messages of
 /// peers come first, and then the requests. Each kind has its own time, so neither starves.
 /// Transactions that have waited for others and calls on strong keys have their own times, too.
+///
+/// One command, script or transaction is never divided. Requests that have waited inside the
+/// replica, for a clock, a catch-up or a move, run in one step. The cost of short turns is more
+/// syncs under expensive pipelines.
 public final class TurnLimit implements StepLimit {
     public static final long LEAST_NANOS = 20_000_000;
     private static final long MOST_NANOS = 50_000_000;

@@ -28,6 +28,9 @@ import java.util.function.Predicate;
 ///
 /// After each transaction the requests for the changed objects are tried, the oldest first, until
 /// the object is gone. So a change costs nothing for requests that wait for other objects.
+///
+/// On a nearly full disk or after a large backlog, a read may see an element just before a waiting
+/// client takes it.
 public final class BlockedUpdates {
 
     /// @param number ascending in the order of arrival

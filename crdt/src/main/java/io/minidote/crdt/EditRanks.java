@@ -14,6 +14,8 @@ import io.minidote.crdt.dots.Stamp;
 /// - The edits of a transaction share the greatest of their ranks: see [Edits#raised].
 ///
 /// Below format level 8, a rank is one more than the highest one that the edit has seen.
+///
+/// Such an edit precedes a concurrent one of level 8.
 final class EditRanks {
 
     /// The rank of the time 0. Ranks that only count edits stay below it.

@@ -36,6 +36,13 @@ import org.jspecify.annotations.Nullable;
 /// The stable edits at the beginning are _settled_: no further edit comes between or before them,
 /// and an effect that silences one of them silences all. So they need no names, and are _folded_
 /// from time to time into the bytes of the assignment to which they apply.
+///
+/// An assignment silences the edits that it has seen for good. Otherwise no edit could be folded
+/// before all assignments are stable.
+///
+/// Increments of `BITFIELD` travel as additions, so concurrent ones all count. One that has fitted
+/// at its own replica may overflow behind a concurrent one. Every replica then drops or saturates
+/// it by its own rule.
 final class Edits implements Weighed {
 
     /// This many edits count as one element of a [Quota].

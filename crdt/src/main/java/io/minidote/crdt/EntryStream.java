@@ -37,6 +37,14 @@ import java.util.function.Supplier;
 ///
 /// Nothing is kept for a removed entry.
 ///
+/// The entries that two transactions add in the same millisecond can alternate, because their ids
+/// order them. Ids identify their replica also when `forget` has left a single member, because the
+/// forgotten node may still run.
+///
+/// A reader that comes from another replica gets all entries that the writer of its last entry had
+/// not seen. Without its clock, it can miss entries at a replica that does not know a new member
+/// yet.
+///
 /// @param lanes the entries by the replica that added them, in the order of replicas
 /// @param groups the consumer groups by name
 public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCreations> groups)

@@ -44,6 +44,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A life without a time always counts; old logs and snapshots have such lives.
 ///
+/// If a client extends a key at the last moment, others may miss the key until that command is
+/// answered. A time beyond 2⁶³ − 2 ms is lowered to that.
+///
+/// The life that a removed key leaves behind takes some 350 bytes until all members have the
+/// removal.
+///
 /// @param lives those that no later update of this object has seen
 public record Expiry(DotFun<Expiry.Life> lives)
         implements Crdt<Expiry, Expiry.Operation, Expiry.Operation> {

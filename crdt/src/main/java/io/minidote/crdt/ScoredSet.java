@@ -53,6 +53,11 @@ import java.util.function.Predicate;
 ///
 /// The sum of doubles depends on their order. So increases are summed exactly, and rounded only
 /// when a score is shown ([Sums]).
+///
+/// Infinite increases are refused, because a reset could not undo them.
+///
+/// Conditional adds give the result of one server that runs each `add_new` first, and then the
+/// other adds from the oldest to the newest.
 public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, ScoredSet.Effect> {
 
     public static final ScoredSet EMPTY =

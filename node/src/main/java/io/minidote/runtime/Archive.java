@@ -45,6 +45,9 @@ import org.slf4j.event.Level;
 ///
 /// The thread of the loop says when. Snapshots are written by a thread of its own, and [#prune] may
 /// be called by any.
+///
+/// That thread rests for two thirds of the time, because clients need the processors more. It does
+/// not rest for `SAVE` or `BGSAVE`, on a nearly full disk, or when the node stops.
 public final class Archive {
 
     private final RuntimeOptions options;

@@ -18,6 +18,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Turns have a thread of their own. A few brief requests, or small messages of a peer, are carried
 /// out by the thread that has read them ([#turnHere]): waking another thread costs more than an
 /// update, and clients at other replicas see it later. [#turnLock] keeps turns apart.
+///
+/// The loop's thread takes over for many requests, scripts, large messages and slow syncs, because
+/// the reading thread can't serve other clients meanwhile.
 public final class Loop implements Runnable {
 
     private static final Duration TICK = Duration.ofMillis(20);

@@ -11,6 +11,10 @@ import java.util.stream.Stream;
 
 /// The leader's rules for making the voters follow the members, one change at a time.
 ///
+/// A successor votes before a living voter leaves. Otherwise four members would pass through two
+/// voters, and one failure would stop the group. Raft counts a change from its append, so the
+/// quorum is a majority of the pending voters, which `status` shows behind `changing to`.
+///
 /// @param present the members that have been heard lately, including the leader
 /// @param isCurrent whether a seat has nearly all of the log
 record VoterDecision(

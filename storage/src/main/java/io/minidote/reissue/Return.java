@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Its driver carries out one [Step] after the other, on one thread. Any thread may call [#begin],
 /// [#isFinished], [#obstacle] and [#progress].
+///
+/// Listings and notes are on disk before anything more is reissued. The newest archive is marked as
+/// finished last, so a crash needs no other mark. The log is synced before that mark, with any
+/// `log.sync`.
 public final class Return implements ArchivedWrites.Reissuer, Closeable {
 
     /// The file beside an archive that lists the updates that were not reissued.

@@ -17,6 +17,9 @@ import java.util.List;
 /// - The history that [#historyBytes] and [#historyTime] ask for is kept in any case, with a
 ///   snapshot before it and some within it.
 ///
+/// Only whole segments are pruned, the oldest first. The header of the oldest segment then says
+/// what was pruned, and nothing else needs a mark.
+///
 /// @param bytes maximum size of the log for members that lack something, `log.retention.bytes`
 /// @param time maximum time for which frames are kept for them, `log.retention.time`
 /// @param historyBytes size of the log that is kept as history, `log.history.bytes`

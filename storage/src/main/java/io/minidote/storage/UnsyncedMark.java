@@ -16,6 +16,9 @@ import java.util.Optional;
 ///
 /// The file exists from before the first append until a clean stop. Neither its content nor its
 /// stamp needs a sync: each event that could take them also changes the name of the cache.
+///
+/// The count is no content of the file, because the write-back of that can fail together with the
+/// log's. A failed write of metadata ends the mount.
 public final class UnsyncedMark {
 
     private static final String FILE = "unsynced";

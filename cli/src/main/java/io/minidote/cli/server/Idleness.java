@@ -5,6 +5,8 @@ import java.time.Duration;
 /// Measures how long a node has been without load and without a change of its data.
 ///
 /// Times are milliseconds since the start.
+///
+/// An idle node ends its periodic collections. Later garbage then stays until G1 needs its room.
 final class Idleness {
 
     /// Up to this time, a load may only have paused.

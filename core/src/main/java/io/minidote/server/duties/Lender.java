@@ -19,6 +19,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Lends rights of [limits][io.minidote.limit.Limit] to the peers that run short of them.
+///
+/// A new member only borrows until all members know it.
 public final class Lender {
 
     /// Further demands of one step are dropped. A peer that lacks rights asks again.

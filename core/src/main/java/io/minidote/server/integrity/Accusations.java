@@ -26,6 +26,14 @@ import java.util.function.Predicate;
 ///
 /// Example: a has forgotten b and c by force, and tells both. They would vouch for each other for
 /// ever. So a replica that keeps being accused tells its members, and is no witness for them.
+///
+/// A claim names one replica. Messages go to the name of a node, so a late one could otherwise
+/// reach the successor.
+///
+/// Honest members also dispute a node whose admitting member has lost its disk before the others
+/// heard of the join. Until that node reaches one of them, it works apart, together with the nodes
+/// that it has admitted. A member that reports a false vector clock can make a node join again with
+/// its data.
 public final class Accusations {
 
     /// Times, in greetings: for the witnesses to speak, until a claim lapses, and for which a

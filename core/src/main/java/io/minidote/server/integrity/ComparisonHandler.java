@@ -55,6 +55,8 @@ import org.jspecify.annotations.Nullable;
 /// false findings don't last.
 ///
 /// Only hubs count for a majority, and an edge keeps its own findings to itself.
+///
+/// Findings are not stored. A restarted node gets them from its peers.
 public final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     /// In intervals between retries: the time for which a view is held without a request, and after

@@ -46,6 +46,19 @@ import java.util.function.Predicate;
 /// A fetched state must pass the first two as well. After a violation the two peers are in
 /// _conflict_: they exchange no data, and tell each other so. An edge yields to its hub, and a hub
 /// to a majority. It then starts over, and reissues its writes. A tie needs an operator.
+///
+/// The majority counts hubs by name, and without the origin. At a tie a hub yields to hubs that
+/// have never admitted it. Other ties need `rebuild`, which then waits for no confirmation: one
+/// faulty member must not end another. An accused origin admits no member, because that member
+/// would vouch for it.
+///
+/// For the third rule, a frame has one mark for all runs that its dependencies have entered since
+/// the previous frame. The receiver computes the same from its own runs at the delivery. A batch
+/// ends behind the first frame of a run.
+///
+/// A fetched state must have the same run at the last common event of each origin, and waiting
+/// frames of another run are dropped. A merge in place reads the runs only during its pause. So it
+/// first waits for a new comparison with the donor, which usually saves that pause.
 public final class FalseHistories {
 
     /// The greetings after which a claim that is not repeated lapses.

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 
 /// The defences against faulty members: [HeldOrigins], [FalseHistories], [ChainReports],
 /// [Accusations] and [Expulsions].
+///
+/// An update that can't be decoded is held without reading the data again, because nothing of it
+/// was applied.
 public final class FaultHandler {
 
     private final HeldOrigins heldOrigins;

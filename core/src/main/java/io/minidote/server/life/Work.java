@@ -21,6 +21,21 @@ import java.util.Arrays;
 
 /// The kinds of work that depend on a replica's [Life], each with the obstacles that forbid it. A
 /// row that names another row has all obstacles of that one, too.
+///
+/// A new condition is a constant of [Obstacle], and an entry in the rows that it forbids. The rows
+/// differ for these reasons:
+///
+/// - A replica that checks its identity serves reads and holds updates, because reads use no dot.
+///   If another node is heard under its name, it refuses both. The first tick of a start may evict
+///   keys, so the check begins before it.
+/// - A successor that reissues archived writes issues transactions, and takes no request of a
+///   client.
+/// - The catch-up after a start shuts the doors. After a freeze they stay open and hold their
+///   clients, which have connections already.
+/// - A leaving replica serves reads and accepts the updates of peers until it announces its leave.
+///   It begins no background work.
+/// - A replica that is renewed still accepts the updates of peers, because its successor continues
+///   the log.
 public enum Work {
 
     // --- for clients

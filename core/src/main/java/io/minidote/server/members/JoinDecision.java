@@ -36,6 +36,15 @@ import org.jspecify.annotations.Nullable;
 ///   which may have stable events that all hubs have lost.
 ///
 /// Otherwise only hubs count. An edge asks a complete hub, and otherwise waits.
+///
+/// Only a current hello counts for a founding, because a delayed one can be from a node that has
+/// joined a cluster since. The list from `join-expect` holds for the life of the process, and two
+/// such lists that found clusters have no node in common. So a listed node that never returns is
+/// waited for until a restart or `--found`. If a cluster has grown beyond twice `join-expect`, a
+/// wiped half that is cut off founds a second cluster.
+///
+/// A replica that is incomplete and hears no complete one waits for every node of its list and
+/// every member in its data.
 public final class JoinDecision {
 
     /// The next step of this replica towards the cluster.

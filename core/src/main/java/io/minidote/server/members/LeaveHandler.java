@@ -28,6 +28,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Takes the steps of this replica's [Leave], in the order of the members' [LeaveTicket]s.
+///
+/// Until its turn has come, a member accepts the updates of the others, and so confirms their
+/// steps. Only then does it give up its vote and its rights.
+///
+/// An unconfirmed leave archives no data. A member that has announced its own leave confirms no
+/// other, so after [#ALL_CONFIRM_WITHIN] the confirmation of one member suffices. Without any, the
+/// replica continues as a new one on its data, like a restored disk. After a crash or a `rebuild`
+/// it starts over instead.
 final class LeaveHandler {
 
     /// The time, in greetings, after which the confirmation of one member ends a leave.

@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each update of a request gets a transaction of its own, and all share one sync. The request ends
 /// at the first update with an obstacle, so the order is kept.
+///
+/// A listing or note that is not on disk yet is such an obstacle. The later updates are then
+/// drafted ahead of their turn, as far as their keys are settled, so that many listings share a
+/// sync, too.
 final class ReissueHandler {
 
     private sealed interface Obstacle {}

@@ -27,6 +27,18 @@ import java.util.function.Predicate;
 /// The progress of each removal is in the [Membership], which only delivered transactions change.
 /// From it this class derives which transaction the replica has to issue next, whether it may begin
 /// to forget a member, and whether it must start over itself.
+///
+/// **Two sides that have forgotten each other.** A replica that is told by a member of its own side
+/// starts over. If the other side tells it, it compares the remaining members of both. If a member
+/// remains on both sides, neither yields before that member has reported. After several forced
+/// splits at once, members may wait for one that has started over; one more `forget` ends that
+/// wait.
+///
+/// **Restored disks.** A member from an old disk is a new replica, which a complete member of its
+/// side must admit. It counts only the members that can still exist: neither itself, nor members
+/// with a successor. If it hears none of them, and they are no more than the other side has, it
+/// starts over and joins the complete side. Its own side may still be alive and win later. It then
+/// starts over again, which loses nothing.
 public final class RemovalDecision {
 
     private final ReplicaId self;

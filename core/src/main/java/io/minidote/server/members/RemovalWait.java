@@ -22,6 +22,9 @@ import java.util.TreeMap;
 /// with a [PeerMessage.Removal]. Without an answer, the claim is obeyed after a moment.
 ///
 /// The wait is not stored. It lapses when the claims stop, and begins again with the next one.
+///
+/// A replica does not wait if the member has all its writes, nor for a removal that only its
+/// successor can end.
 final class RemovalWait {
 
     /// Times, in greetings: for the members to answer, and until an answer or a claim lapses.

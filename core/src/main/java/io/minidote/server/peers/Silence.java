@@ -8,6 +8,9 @@ import java.time.Duration;
 ///
 /// A peer at the [quiet pace][Uplinks] leaves out most greetings. Only [#LOST] applies to it, and
 /// the other limits count from the end of that pace.
+///
+/// The limits differ because mistakes have different costs: a wrong route costs bytes, and a wrong
+/// removal ends a replica.
 public enum Silence {
     /// Its report is overdue, so other members are asked for it.
     LATE(2),

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// most greetings. At this _quiet pace_ the connection vouches for the peer: it stays heard and
 /// reached, and its greeting and its report stay current. That lasts while the link reports the
 /// connection, and at most until the peer is [lost][Silence#LOST].
+///
+/// So a dead edge looks alive for up to 90 s. The time of a report travels only with greetings, so
+/// expired keys are removed up to 30 s later. The edges of one site keep the usual pace, because
+/// their clients change between them.
 public final class Uplinks {
 
     /// An idle link carries one of this number of greetings.

@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An unchanged clock thus crosses once a second, and a changing one reaches those members up to 20
 /// times a second.
+///
+/// Each member greets each other one directly, because the rules for forgetting need that sign of
+/// life anyway. Two pairs of partners connect two sites: with one pair, the barrier would miss the
+/// failure of that pair's own member.
 final class SiteReports {
     /// With each further group of this many members, reports wait one interval longer.
     private static final int MEMBERS_PER_INTERVAL = 32;

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// Only the clocks of hubs count. An edge has the [UplinkTime] instead.
 ///
 /// Each clock is kept as its difference to a steady time, which never jumps.
+///
+/// If silent members lost their vote, a cut would hand an outvoted node back to its wrong clock,
+/// and its writes would replace live keys. The cost is that a wrong majority which was behind keeps
+/// its effect until its members return or are forgotten.
 public final class MachineClocks {
 
     /// The largest difference that the network may explain: such clocks count as equal.

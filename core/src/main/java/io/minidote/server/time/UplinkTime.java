@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Until an uplink has reported in this run, the edge uses the clock of its machine. That clock may
 /// have lost its date with the power, so the time is never before the _floor_: the last time of an
 /// uplink, plus the running time since. The node stores the floor.
+///
+/// A stored positive correction would cover the time without power, too. But it would end lives
+/// early once the clock is set.
 final class UplinkTime {
 
     /// Time for which reports must show the same earlier time. A single one may have been delayed.

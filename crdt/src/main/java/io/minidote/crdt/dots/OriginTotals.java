@@ -36,6 +36,9 @@ import java.util.Set;
 ///
 /// There are many counters, and most are incremented at one replica only. A single [Entry]
 /// represents such a counter, without a list.
+///
+/// One sum for all origins could not say which increments a reset has seen, and a dot for each
+/// increment would grow for ever.
 public sealed interface OriginTotals extends Weighed {
 
     OriginTotals NONE = new Several(List.of());

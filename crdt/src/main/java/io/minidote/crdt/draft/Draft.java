@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// earlier changes. An effect keeps its place in the transaction, and so its dot, even if an
 /// earlier effect is dropped because a later operation undoes it. The dot of a dropped effect names
 /// nothing.
+///
+/// An effect is undone by field or member, so the other fields stay as they are. In a nested map,
+/// all effects on the outer field are applied again.
 public final class Draft<S extends Crdt<S, O, E>, O, E> {
 
     /// An effect and its place in the transaction, counted from 0.

@@ -37,10 +37,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Of JGroups we use the connections ([org.jgroups.blocks.cs.TcpServer] and
 /// [org.jgroups.blocks.cs.TcpClient]), not the stack of protocols above them, which talks to the
-/// members of a view; see `docs/contributing/internals.md`, "Connections between nodes". Two nodes
-/// have two connections, one each way; the node that opened a connection sends on it. Each peer has
-/// a sending thread, each incoming connection a receiving one; one thread watches the time for all,
-/// and one looks for unknown peers. An edge opens both connections to its hub: see [Uplink].
+/// members of a view. Two nodes have two connections, one each way; the node that opened a
+/// connection sends on it. Each peer has a sending thread, each incoming connection a receiving
+/// one; one thread watches the time for all, and one looks for unknown peers. An edge opens both
+/// connections to its hub: see [Uplink].
+///
+/// The channel of JGroups would not do. Its memory limits, acknowledgements and reassembly follow
+/// the current view, and with one link of three cut, views change for seconds. It also decodes the
+/// headers of every known protocol from any caller. So hello, heartbeat, checksums, limits and
+/// queues are our own, and anti-entropy repeats lost messages.
+///
+/// Connections are not shared, because a caller that claims a peer's address could then take over
+/// that peer's connection.
 public final class JGroupsLink implements Link {
 
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 /// A learnt node that is no member is forgotten when it has been silent for `forgetAfter`, or
 /// sooner to make room. Only nodes that are heard are reported to others, so an unreachable address
 /// disappears everywhere once each node has forgotten it.
+///
+/// A name belongs to a process while that process is heard. So a node that has lost its machine
+/// blocks its name for three seconds.
 final class KnownNodes {
 
     /// A node that this one hears.

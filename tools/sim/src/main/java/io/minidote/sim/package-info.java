@@ -12,4 +12,7 @@
 ///
 /// Start reading at [io.minidote.sim.Simulation]; docs/contributing/testing.md explains how to read
 /// a failing seed.
+///
+/// The simulated operator follows docs/operating.md. So no checker has to ignore a failure that an
+/// operator causes against the manual.
 package io.minidote.sim;

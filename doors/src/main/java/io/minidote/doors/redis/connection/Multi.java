@@ -36,6 +36,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The commands of a client since MULTI, which EXEC runs as one transaction.
+///
+/// The writer may refuse the whole transaction. So `SELECT`, `SUBSCRIBE` and the like take effect
+/// only after it has succeeded.
 final class Multi extends WriterCall {
 
     private record Queued(RedisRoute route, Request request) {

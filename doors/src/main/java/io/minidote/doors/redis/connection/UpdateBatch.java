@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// or its own section of one. This saves most of what passes between the threads, which costs as
 /// much as a small update. Replies that need no writer, such as QUEUED, wait in their places
 /// between them.
+///
+/// The door checks the connection once for a batch, and the writer looks its user up once. Its
+/// replies leave together.
 final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
 
     /// The keys of this number of calls have room in the processor's cache.

@@ -11,6 +11,8 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /// Random selections of elements.
+///
+/// The choice is uniform, and costs the same for any size.
 public final class RandomSelection {
 
     /// Maximum number of elements in the reply of a command with a random choice.

@@ -15,6 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The decoded payload of RESTORE. It does not depend on the data, so any thread can make it.
+///
+/// The writer copies the decoded object. In `MULTI` and in scripts it also decodes it. A copy of a
+/// key is encoded on the writer: that takes less time than logging it, and a source that is in use
+/// would change meanwhile.
 sealed interface RestoredValue {
 
     /// Objects whose values are to be copied.

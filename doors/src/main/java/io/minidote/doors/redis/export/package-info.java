@@ -6,4 +6,8 @@
 /// which makes the cost follow the change. A slow follower gets fewer and larger differences.
 ///
 /// Start reading at [io.minidote.doors.redis.export.Follower].
+///
+/// For a slow follower, a list is sent anew after 700,000 changes at once, and a stream after a
+/// trim of 170,000 entries. Both numbers hold for each 256 MiB of heap. Redis 6.2 logs two errors
+/// while the node finds out its version.
 package io.minidote.doors.redis.export;

@@ -39,7 +39,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers the requests of MINIDOTE.MOVE at one door. docs/contributing/internals.md lists them.
+/// Answers the requests of MINIDOTE.MOVE at one door.
+///
+/// - `STATE [milliseconds]` gives the phase, and the members that have not confirmed it within that
+///   time.
+/// - `STEP phase attempt id [word …]` takes a step.
+/// - `NEXT`, `APPLY` and `DROP` fetch a batch, apply it, and end the feed.
+/// - `SHARED`, `PUT` and `DELETE` read and change users, scripts and functions.
 final class Mover {
 
     private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
