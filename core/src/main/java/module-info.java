@@ -57,6 +57,16 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.search,
             io.minidote.sim;
+    exports io.minidote.scope to
+            io.minidote.benchmark,
+            io.minidote.cli,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.migration,
+            io.minidote.node,
+            io.minidote.search,
+            io.minidote.sim,
+            io.minidote.storage;
     exports io.minidote.shard to
             io.minidote.benchmark,
             io.minidote.cli,

@@ -1,5 +1,7 @@
 package io.minidote.broadcast;
 
+import io.minidote.scope.EdgeScope;
+
 /// The part of a replica in its cluster: `node.role`. It never changes for a replica.
 ///
 /// An _edge_ dials out only, may be absent for weeks, and has no vote. Every other member is a
@@ -7,9 +9,11 @@ package io.minidote.broadcast;
 ///
 /// @param site the `node.site` of an edge, or empty if it is alone. A hub announces its site
 ///   instead, so it has none here
-public record Role(boolean isEdge, String site) {
+/// @param scope the scope with which an edge was admitted. A node can't state its own, so the role
+///   in its settings and messages has all
+public record Role(boolean isEdge, String site, EdgeScope scope) {
 
-    public static final Role HUB = new Role(false, "");
+    public static final Role HUB = new Role(false, "", EdgeScope.ALL);
 
     public Role {
         if (!isEdge && !site.isEmpty()) {
@@ -18,10 +22,19 @@ public record Role(boolean isEdge, String site) {
     }
 
     public static Role edge(String site) {
-        return new Role(true, site);
+        return new Role(true, site, EdgeScope.ALL);
     }
 
-    /// Whether both are edges at one site.
+    public Role with(EdgeScope granted) {
+        return new Role(isEdge, site, granted);
+    }
+
+    /// The role as the node's settings state it.
+    public Role stated() {
+        return with(EdgeScope.ALL);
+    }
+
+    /// Whether both are edges at one site, with one scope.
     public boolean sharesSiteWith(Role other) {
         return !site.isEmpty() && equals(other);
     }

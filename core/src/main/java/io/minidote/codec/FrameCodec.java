@@ -17,6 +17,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.replica.RequestId;
+import io.minidote.scope.EdgeScope;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
@@ -59,6 +60,7 @@ public final class FrameCodec {
     private static final int NEW_RUNS = 12;
 
     private static final int JOINED_AS_EDGE = 20;
+    private static final int JOINED_WITH_SCOPE = 21;
 
     /// Added to the first kind if they enter none.
     private static final int NO_NEW_RUNS = 128;
@@ -140,7 +142,12 @@ public final class FrameCodec {
                 out.writeLong(cluster);
             }
             case Transaction.Joined(var replica, var brings, var role) -> {
-                writeKind(role, JOINED + flag, JOINED_AS_EDGE + flag, out);
+                if (role.scope().isAll()) {
+                    writeKind(role, JOINED + flag, JOINED_AS_EDGE + flag, out);
+                } else {
+                    writeKind(role, JOINED + flag, JOINED_WITH_SCOPE + flag, out);
+                    role.scope().write(out);
+                }
                 out.writeReplica(replica);
                 out.writeClock(brings);
             }
@@ -314,6 +321,10 @@ public final class FrameCodec {
             case JOINED -> new Transaction.Joined(in.readReplica(), in.readClock());
             case JOINED_AS_EDGE -> {
                 var role = readEdge(in);
+                yield new Transaction.Joined(in.readReplica(), in.readClock(), role);
+            }
+            case JOINED_WITH_SCOPE -> {
+                var role = readEdge(in).with(EdgeScope.read(in));
                 yield new Transaction.Joined(in.readReplica(), in.readClock(), role);
             }
             case FORGOTTEN -> new Transaction.Forgotten(in.readReplica());

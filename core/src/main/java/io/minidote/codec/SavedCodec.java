@@ -17,6 +17,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Membership;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
@@ -133,6 +134,14 @@ public final class SavedCodec {
             edges.forEach((edge, role) -> {
                 out.writeReplica(edge);
                 out.writeText(role.site());
+            });
+        }
+        edges.values().removeIf(role -> role.scope().isAll());
+        if (!edges.isEmpty()) {
+            out.writeVarint(edges.size());
+            edges.forEach((edge, role) -> {
+                out.writeReplica(edge);
+                role.scope().write(out);
             });
         }
         return out.toBytes();
@@ -376,13 +385,24 @@ public final class SavedCodec {
                 chains = ChainCodec.read(in);
             }
             if (in.remaining() > 0) {
-                in.readMap("edges", CausalReader::readReplica, FrameCodec::readEdge)
-                        .forEach((edge, role) -> membership = membership.withRole(edge, role));
+                readEdges(in);
             }
             while (objects.replaces && in.skip(0)) {
                 continue;
             }
             return 0;
+        }
+
+        private void readEdges(CausalReader in) {
+            var edges =
+                    new TreeMap<>(
+                            in.readMap("edges", CausalReader::readReplica, FrameCodec::readEdge));
+            if (in.remaining() > 0) {
+                in.readMap("scopes", CausalReader::readReplica, EdgeScope::read)
+                        .forEach((edge, scope) ->
+                                edges.computeIfPresent(edge, (_, role) -> role.with(scope)));
+            }
+            edges.forEach((edge, role) -> membership = membership.withRole(edge, role));
         }
 
         private void readAnswer(CausalReader in) {

@@ -4,6 +4,7 @@ import io.minidote.broadcast.Role;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.scope.EdgeScope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -182,7 +183,12 @@ public record Membership(
         return edges.getOrDefault(member, Role.HUB);
     }
 
-    /// Whether these are two edges at one site.
+    /// The scope with which an edge was admitted. Any other replica has all.
+    public EdgeScope scope(ReplicaId member) {
+        return role(member).scope();
+    }
+
+    /// Whether these are two edges at one site, with one scope.
     public boolean shareSite(ReplicaId one, ReplicaId other) {
         return !one.equals(other) && role(one).sharesSiteWith(role(other));
     }
@@ -243,9 +249,11 @@ public record Membership(
         return new Membership(cluster, joins, leaving, retired, reissued, ended, more);
     }
 
-    /// Concurrent admissions differ only if the node's settings have changed between them.
+    /// Concurrent admissions differ only if the node's settings or its grant have changed between
+    /// them. A replica with two scopes has none.
     private static Role either(Role one, Role other) {
-        return one.site().compareTo(other.site()) <= 0 ? one : other;
+        var role = one.site().compareTo(other.site()) <= 0 ? one : other;
+        return one.scope().equals(other.scope()) ? role : role.with(EdgeScope.NONE);
     }
 
     /// Begins the forgetting of `replica`, even if its join has not been delivered here.

@@ -83,7 +83,7 @@ final class EdgeRules {
                     "belongs to a cluster with the edges %s, so it can't become a shard: forget them first"
                             .formatted(stored.edges().keySet()));
         }
-        return stored.contains(self) && !stored.role(self).equals(given.role())
+        return stored.contains(self) && !stored.role(self).stated().equals(given.role())
                 ? Optional.of(
                         "belongs to %s, but node.role and node.site describe %s; with --new-replica the node keeps its data, and a hub admits it again"
                                 .formatted(stored.role(self), given.role()))

@@ -237,8 +237,10 @@ final class PeerReceiver implements Link.Receiver {
             return Map.of();
         }
         var edges = new HashMap<String, Role>();
-        membership.edges().forEach((edge, role) -> edges.put(edge.name(), role));
-        membership.remaining().forEach(member -> edges.put(member.name(), membership.role(member)));
+        membership.edges().forEach((edge, role) -> edges.put(edge.name(), role.stated()));
+        membership
+                .remaining()
+                .forEach(member -> edges.put(member.name(), membership.role(member).stated()));
         edges.values().removeIf(role -> !role.isEdge());
         return edges;
     }

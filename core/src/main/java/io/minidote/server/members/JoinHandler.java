@@ -96,7 +96,7 @@ final class JoinHandler implements Duty {
     /// Continues as a new replica if this one was admitted in another role than its settings have.
     void checkRole() {
         var admitted = data.published().membership().role(self);
-        if (life.isComplete() && !admitted.equals(settings.role())) {
+        if (life.isComplete() && !admitted.stated().equals(settings.role())) {
             life.renew("%s was admitted as %s".formatted(self, admitted));
         }
     }

@@ -245,7 +245,7 @@ public final class PeerReports {
             for (var member : membership.members()) {
                 if (!membership.isEdge(member)) {
                     dialled.hubs().add(member.name());
-                } else if (settings.role().sharesSiteWith(membership.role(member))) {
+                } else if (settings.role().sharesSiteWith(membership.role(member).stated())) {
                     dialled.neighbours().add(member.name());
                 }
             }
@@ -468,7 +468,7 @@ public final class PeerReports {
                             List.of(),
                             state.clock(),
                             Optional.empty(),
-                            data.membership().role(from)));
+                            data.membership().role(from).stated()));
             handler.accept(report.greeting().get());
         }
         var delivered =
