@@ -95,6 +95,24 @@ class StructureTest {
                 .containsExactly("server/failover/Drains names server/data/Data");
     }
 
+    /// Background work knows only the `Issuer`, which decides whether its transactions are issued.
+    @Test
+    void onlyThePathsOfRequestsNameTheWriter() throws IOException {
+        var users =
+                uses(IN_SERVER).entrySet().stream()
+                        .filter(each -> each.getValue().contains("server/data/Writer"))
+                        .map(Map.Entry::getKey)
+                        .filter(name -> name.matches("server/\\w+/\\w+"));
+        assertThat(users)
+                .containsExactlyInAnyOrder(
+                        "server/clients/ClientRequests",
+                        "server/data/PartsWriter",
+                        "server/data/SharedTransaction",
+                        "server/data/Writer",
+                        "server/members/Members",
+                        "server/members/ReissueHandler");
+    }
+
     @Test
     void noPartNamesMostOfTheOthers() throws IOException {
         assertThat(contexts(uses(IN_SERVER))).isEmpty();

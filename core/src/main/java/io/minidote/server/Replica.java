@@ -165,7 +165,7 @@ public final class Replica {
                         originRuns,
                         transit);
 
-        var lender = new Lender(self, life, knowledge, data);
+        var lender = new Lender(self, knowledge, data);
         writer =
                 new Writer(
                         self,

@@ -105,7 +105,17 @@ public final class ClientRequests {
         this.watches = watches;
         this.blockedUpdates = blockedUpdates;
         this.writer = writer;
-        move = new MoveHandler(self, time, data, output, copies, blockedUpdates, writer, strong);
+        move =
+                new MoveHandler(
+                        self,
+                        time,
+                        data,
+                        output,
+                        copies,
+                        blockedUpdates,
+                        writer,
+                        writer.roomQueue,
+                        strong);
         nextTransaction = settings.freshCluster();
     }
 

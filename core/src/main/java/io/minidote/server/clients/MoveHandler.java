@@ -7,10 +7,11 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Duty;
+import io.minidote.server.data.Issuer;
 import io.minidote.server.data.ReplicaOutput;
+import io.minidote.server.data.RoomQueue;
 import io.minidote.server.data.RoomQueue.Stage;
 import io.minidote.server.data.WriteCopies;
-import io.minidote.server.data.Writer;
 import io.minidote.server.life.Work;
 import io.minidote.server.time.Times;
 import io.minidote.shard.Slots;
@@ -44,7 +45,8 @@ final class MoveHandler {
     private final ReplicaOutput output;
     private final WriteCopies copies;
     private final BlockedUpdates blockedUpdates;
-    private final Writer writer;
+    private final Issuer issuer;
+    private final RoomQueue roomQueue;
     private final StrongHandler strong;
     private final Deque<Held> held = new ArrayDeque<>();
 
@@ -58,7 +60,8 @@ final class MoveHandler {
             ReplicaOutput output,
             WriteCopies copies,
             BlockedUpdates blockedUpdates,
-            Writer writer,
+            Issuer issuer,
+            RoomQueue roomQueue,
             StrongHandler strong) {
         this.self = self;
         this.time = time;
@@ -66,7 +69,8 @@ final class MoveHandler {
         this.output = output;
         this.copies = copies;
         this.blockedUpdates = blockedUpdates;
-        this.writer = writer;
+        this.issuer = issuer;
+        this.roomQueue = roomQueue;
         this.strong = strong;
     }
 
@@ -139,7 +143,7 @@ final class MoveHandler {
         if (move.isConfirmedBy(self)) {
             handled = move;
         } else if (mayConfirm(move)) {
-            writer.perform(Duty.once(Work.MAINTAIN, () -> confirmation(move)));
+            issuer.perform(Duty.once(Work.MAINTAIN, () -> confirmation(move)));
         }
     }
 
@@ -151,7 +155,7 @@ final class MoveHandler {
 
     private boolean mayConfirm(Move move) {
         return move.takesWrites()
-                || !writer.roomQueue.has(Stage.ADMITTED)
+                || !roomQueue.has(Stage.ADMITTED)
                         && !strong.hasRequests()
                         && copies.awaited().isEmpty();
     }

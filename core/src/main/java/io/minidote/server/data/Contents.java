@@ -9,6 +9,7 @@ import io.minidote.membership.Folds;
 import io.minidote.membership.Upgrade;
 import io.minidote.server.time.Recorded;
 import io.minidote.state.Move;
+import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
@@ -38,6 +39,9 @@ public interface Contents extends Recorded {
 
     /// The view that clients read. It covers only persisted transactions.
     View published();
+
+    /// All objects. Making this value takes time, so a single object is read by [#get].
+    Objects objects();
 
     // --- the cluster
 

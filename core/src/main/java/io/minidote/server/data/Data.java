@@ -36,6 +36,7 @@ import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Time;
 import io.minidote.state.LostWrites;
 import io.minidote.state.Move;
+import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
 import io.minidote.state.StrongKeys;
@@ -571,6 +572,11 @@ public final class Data implements Contents {
     @Override
     public RememberedReplies answers() {
         return state.answers();
+    }
+
+    @Override
+    public Objects objects() {
+        return state.objects();
     }
 
     @Override

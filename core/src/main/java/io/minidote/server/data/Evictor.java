@@ -91,7 +91,7 @@ public final class Evictor {
     private final Times time;
     private final Known knowledge;
     private final Data data;
-    private final Writer writer;
+    private final Issuer issuer;
     private final Eviction eviction;
     private final MemoryLimit memory;
     private final Victims victims;
@@ -126,14 +126,14 @@ public final class Evictor {
             Times time,
             Known knowledge,
             Data data,
-            Writer writer) {
+            Issuer issuer) {
         this.self = self;
         this.life = life;
         this.peers = peers;
         this.time = time;
         this.knowledge = knowledge;
         this.data = data;
-        this.writer = writer;
+        this.issuer = issuer;
         policies = new EvictionPolicies(self, settings, data);
         eviction = settings.eviction();
         memory = settings.memory();
@@ -367,7 +367,7 @@ public final class Evictor {
     // --- evicting
 
     public void tick() {
-        writer.perform(policies);
+        issuer.perform(policies);
         remains.recount();
         removeFragments();
         // Also without a policy: one may be chosen before the next tick.
@@ -404,7 +404,7 @@ public final class Evictor {
         if (!eviction.isOn() || !mayWrite() || time.steady().isBefore(nextSearch)) {
             return;
         }
-        writer.endShared();
+        issuer.endShared();
         isExhausted = false;
         while (weight() > ceiling && !isExhausted) {
             var mayLeave = remains.weight() < allowance || data.isAlone();
@@ -435,16 +435,18 @@ public final class Evictor {
         isEvicting = true;
         data.keyChangeFeed.evicting(isChosen);
         var removed =
-                writer.commitUnasked(
-                        keys,
-                        (builder, some) -> {
-                            if (isChosen && hasPeers) {
-                                builder.announce(
-                                        EvictedKeys.announce(
-                                                self.toString(), eviction.policy(), some));
-                            }
-                            some.forEach(builder::evict);
-                        });
+                issuer.commit(
+                        new DueChanges<>(
+                                Work.MAINTAIN,
+                                keys,
+                                (builder, some) -> {
+                                    if (isChosen && hasPeers) {
+                                        builder.announce(
+                                                EvictedKeys.announce(
+                                                        self.toString(), eviction.policy(), some));
+                                    }
+                                    some.forEach(builder::evict);
+                                }));
         data.keyChangeFeed.evicting(false);
         isEvicting = false;
         if (hasPeers || data.hasOldView()) {

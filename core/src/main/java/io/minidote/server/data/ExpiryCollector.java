@@ -110,7 +110,7 @@ public final class ExpiryCollector implements ExpiredKeys {
     private final Times time;
     private final Known knowledge;
     private final Data data;
-    private final Writer writer;
+    private final Issuer issuer;
 
     private final Deque<Reached> coming = new ArrayDeque<>();
 
@@ -165,14 +165,14 @@ public final class ExpiryCollector implements ExpiredKeys {
             Times time,
             Known knowledge,
             Data data,
-            Writer writer) {
+            Issuer issuer) {
         this.settings = settings;
         this.life = life;
         this.peers = peers;
         this.time = time;
         this.knowledge = knowledge;
         this.data = data;
-        this.writer = writer;
+        this.issuer = issuer;
     }
 
     /// Number of expired keys that this replica has removed.
@@ -224,7 +224,7 @@ public final class ExpiryCollector implements ExpiredKeys {
         if (expired.isEmpty()) {
             return false;
         }
-        writer.collect(expired);
+        var _ = remove(expired);
         // A large key takes several transactions, and counts in the last one.
         expired.removeIf(each -> data.state.slot(each.location()).lives());
         count(expired);
@@ -243,16 +243,22 @@ public final class ExpiryCollector implements ExpiredKeys {
         if (!displaced.isEmpty()) {
             var expired = displaced.stream().filter(it -> mayEmpty(it.location())).toList();
             if (!expired.isEmpty()) {
-                var removed = writer.commitUnasked(expired, TransactionBuilder::collect);
+                var removed = remove(expired);
                 count(expired.subList(0, removed));
                 isWhole = removed == expired.size();
             }
         }
         var beaten = NewValues.beatenByDocuments(data.state, tagged, this::mayEmpty);
         if (!beaten.isEmpty()) {
-            isWhole &= writer.commitUnasked(beaten, TransactionBuilder::giveWay) == beaten.size();
+            var removals = new DueChanges<>(Work.DECIDE, beaten, TransactionBuilder::giveWay);
+            isWhole &= issuer.commit(removals) == beaten.size();
         }
         return isWhole || data.fits(settings.limits().transactionBytes());
+    }
+
+    /// @return the number of the first ones that were removed
+    private int remove(List<Expired> expired) {
+        return issuer.commit(new DueChanges<>(Work.DECIDE, expired, TransactionBuilder::collect));
     }
 
     private boolean mayEmpty(Location key) {
@@ -460,7 +466,7 @@ public final class ExpiryCollector implements ExpiredKeys {
             undeliverable = head.after().with(group, head.counter());
         }
         if (known.covers(data.delivered())) {
-            writer.perform(Duty.once(Work.MAINTAIN, () -> new Transaction.Changes(List.of())));
+            issuer.perform(Duty.once(Work.MAINTAIN, () -> new Transaction.Changes(List.of())));
         }
     }
 

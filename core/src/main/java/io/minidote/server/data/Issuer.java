@@ -12,6 +12,12 @@ public interface Issuer {
     /// log has room.
     void perform(Duty duty);
 
+    /// Commits changes as one transaction, as far as the life of the replica permits them and
+    /// memory and log have room.
+    ///
+    /// @return the number of the first items that were committed
+    <T> int commit(DueChanges<T> changes);
+
     /// Commits a transaction that answers an operator or a peer. If there is no room, the caller
     /// tries again later.
     ///

@@ -9,14 +9,12 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.execution.Expired;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Shareholder;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
-import io.minidote.replica.Change;
 import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
@@ -46,7 +44,6 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -314,7 +311,7 @@ public final class Writer implements Issuer {
         } else {
             data.blockedUpdates.add(id, expects, time.steady());
             if (!expects.meanwhile().isEmpty()) {
-                commitUnasked(expects.meanwhile(), Writer::draftEach);
+                var _ = commit(DueChanges.of(Work.ISSUE, expects.meanwhile()));
             }
         }
     }
@@ -573,49 +570,29 @@ public final class Writer implements Issuer {
         return null;
     }
 
-    /// Removes expired keys, as far as there is room.
-    public void collect(List<Expired> expired) {
-        commitUnasked(expired, TransactionBuilder::collect);
+    @Override
+    public <T> int commit(DueChanges<T> changes) {
+        return life.may(changes.needs()) ? commitFirst(changes, changes.items()) : 0;
     }
 
-    /// Hands rights of bounded counters on, as far as there is room.
-    ///
-    /// @return the number of the first ones that were committed
-    public int handOver(
-            List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares) {
-        return commitUnasked(shares, Writer::draftEach);
-    }
-
-    private static void draftEach(
-            TransactionBuilder builder, List<? extends Change<?, ?, ?>> changes) {
-        for (var change : changes) {
-            var _ = change.on(builder);
-        }
-    }
-
-    /// Commits changes that no client has requested as one transaction, or as many as fit.
-    ///
-    /// @return the number of the first ones that were committed
-    public <T> int commitUnasked(List<T> what, BiConsumer<TransactionBuilder, List<T>> change) {
+    private <T> int commitFirst(DueChanges<T> changes, List<T> items) {
         shared.end();
-        return commitUnasked(what, change, shared.draft(null));
+        return commitFirst(changes, items, shared.draft(null));
     }
 
-    private <T> int commitUnasked(
-            List<T> what,
-            BiConsumer<TransactionBuilder, List<T>> change,
-            TransactionBuilder builder) {
-        change.accept(builder, what);
+    /// Halves the items until their transaction fits.
+    private <T> int commitFirst(DueChanges<T> changes, List<T> items, TransactionBuilder builder) {
+        changes.draft().accept(builder, items);
         var _ = builder.end();
         var refusal = install(builder, Optional.empty());
         shared.end();
         if (refusal == null) {
-            return builder.effects().isEmpty() ? 0 : what.size();
+            return builder.effects().isEmpty() ? 0 : items.size();
         }
         if (refusal == NEEDS_PARTS) {
-            return commitUnasked(what, change, draftForParts(null));
+            return commitFirst(changes, items, draftForParts(null));
         }
-        return what.size() > 1 ? commitUnasked(what.subList(0, what.size() / 2), change) : 0;
+        return items.size() > 1 ? commitFirst(changes, items.subList(0, items.size() / 2)) : 0;
     }
 
     /// Ends the demand for rights of the counters from which a transaction has spent.

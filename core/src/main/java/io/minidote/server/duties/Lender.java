@@ -3,13 +3,14 @@ package io.minidote.server.duties;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.limit.Demand;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Shareholder;
 import io.minidote.server.data.Contents;
-import io.minidote.server.data.Writer;
+import io.minidote.server.data.DueChanges;
+import io.minidote.server.data.Issuer;
 import io.minidote.server.knowledge.Known;
-import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.transaction.Transaction;
 import java.util.LinkedHashSet;
@@ -27,7 +28,6 @@ public final class Lender {
     private static final int MOST_DEMANDS = 1_000;
 
     private final ReplicaId self;
-    private final LifeState life;
     private final Known knowledge;
     private final Contents data;
     private final Set<Demand> demands = new LinkedHashSet<>();
@@ -42,9 +42,8 @@ public final class Lender {
 
     private Set<ReplicaId> hubs = new TreeSet<>();
 
-    public Lender(ReplicaId self, LifeState life, Known knowledge, Contents data) {
+    public Lender(ReplicaId self, Known knowledge, Contents data) {
         this.self = self;
-        this.life = life;
         this.knowledge = knowledge;
         this.data = data;
     }
@@ -76,19 +75,20 @@ public final class Lender {
     }
 
     /// Answers the demands of this step.
-    public void step(Writer writer) {
+    public void step(Issuer issuer) {
         if (joined == null && data.membership().contains(self)) {
             joined = data.delivered();
         }
         if (!demands.isEmpty()) {
-            if (life.may(Work.MAINTAIN)) {
-                var shareholder = shareholder();
-                writer.commitUnasked(
-                        List.copyOf(demands),
-                        (builder, some) ->
-                                some.forEach(demand -> demand.answer(builder, shareholder)));
-            }
+            var _ =
+                    issuer.commit(
+                            new DueChanges<>(Work.MAINTAIN, List.copyOf(demands), this::answer));
             demands.clear();
         }
+    }
+
+    private void answer(TransactionBuilder builder, List<Demand> some) {
+        var shareholder = shareholder();
+        some.forEach(demand -> demand.answer(builder, shareholder));
     }
 }

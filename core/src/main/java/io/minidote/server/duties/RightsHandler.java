@@ -8,9 +8,10 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.DueChanges;
+import io.minidote.server.data.Issuer;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.RightsDemand;
-import io.minidote.server.data.Writer;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
@@ -59,7 +60,7 @@ public final class RightsHandler {
     private final Contents data;
     private final ReplicaOutput output;
     private final RightsDemand rightsDemand;
-    private final Writer writer;
+    private final Issuer issuer;
 
     /// The ended replicas whose rights this one has shared out.
     private final Set<ReplicaId> sharedOut = new HashSet<>(); // never iterated
@@ -80,7 +81,7 @@ public final class RightsHandler {
             Contents data,
             ReplicaOutput output,
             RightsDemand rightsDemand,
-            Writer writer) {
+            Issuer issuer) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -90,7 +91,7 @@ public final class RightsHandler {
         this.data = data;
         this.output = output;
         this.rightsDemand = rightsDemand;
-        this.writer = writer;
+        this.issuer = issuer;
     }
 
     private static Key<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect> key(
@@ -143,7 +144,7 @@ public final class RightsHandler {
         holders.removeIf(each -> available(state, each) == 0);
         holders.sort(
                 Comparator.<ReplicaId, Boolean>comparing(each -> !isAsked(counter, each))
-                        .thenComparing(each -> rightsDemand.timesAsked(counter, each))
+                        .thenComparingInt(each -> rightsDemand.timesAsked(counter, each))
                         .thenComparing(each -> available(state, each), Comparator.reverseOrder()));
         var questions = new ArrayList<Question>();
         for (var holder : holders) {
@@ -221,11 +222,11 @@ public final class RightsHandler {
             if (peers.isEdge(from) && rightsDemand.ofClients(counter) == 0) {
                 rightsDemand.remove(counter);
             }
-            writer.handOver(
-                    List.of(
-                            new Change<>(
-                                    key(counter.bucket(), counter.key()),
-                                    new BoundedCounter.Operation.HandOver(self, from, n))));
+            var share =
+                    new Change<>(
+                            key(counter.bucket(), counter.key()),
+                            new BoundedCounter.Operation.HandOver(self, from, n));
+            var _ = issuer.commit(DueChanges.of(Work.DECIDE, List.of(share)));
         }
     }
 
@@ -252,7 +253,7 @@ public final class RightsHandler {
     /// Hands over the next rights of this replica, which is leaving.
     public RightsSweep.Result leave() {
         if (departure == null) {
-            departure = new RightsSweep(output, new TreeSet<>(List.of(self)), writer);
+            departure = new RightsSweep(new TreeSet<>(List.of(self)), data, output, issuer);
         }
         var result = RightsSweep.Result.MORE;
         for (var i = 0; i < LEAVING_STEPS && result == RightsSweep.Result.MORE; i++) {
@@ -278,7 +279,7 @@ public final class RightsHandler {
             return;
         }
         if (inheritance == null || !inheritance.holders.equals(ended)) {
-            inheritance = new RightsSweep(output, ended, writer);
+            inheritance = new RightsSweep(ended, data, output, issuer);
         }
         var result = inheritance.step(List.copyOf(peers.heardHubs()));
         nextLook =

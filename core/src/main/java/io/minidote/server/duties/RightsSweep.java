@@ -6,8 +6,11 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
+import io.minidote.server.data.Contents;
+import io.minidote.server.data.DueChanges;
+import io.minidote.server.data.Issuer;
 import io.minidote.server.data.ReplicaOutput;
-import io.minidote.server.data.Writer;
+import io.minidote.server.life.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,8 +43,9 @@ public final class RightsSweep {
     private static final int KEYS_PER_WALK = 4;
 
     final Set<ReplicaId> holders;
+    private final Contents data;
     private final ReplicaOutput output;
-    private final Writer writer;
+    private final Issuer issuer;
 
     /// The buckets of the current pass; empty between passes.
     private List<Bytes> buckets = List.of();
@@ -54,14 +58,15 @@ public final class RightsSweep {
     /// The changes since the last [Result#HANDED].
     private int changesInRound;
 
-    RightsSweep(ReplicaOutput output, Set<ReplicaId> holders, Writer writer) {
+    RightsSweep(Set<ReplicaId> holders, Contents data, ReplicaOutput output, Issuer issuer) {
         this.holders = holders;
+        this.data = data;
         this.output = output;
-        this.writer = writer;
+        this.issuer = issuer;
     }
 
     Result step(List<ReplicaId> receivers) {
-        var objects = writer.basis().objects();
+        var objects = data.objects();
         if (buckets.isEmpty()) {
             buckets = List.copyOf(objects.buckets());
             bucket = 0;
@@ -82,7 +87,8 @@ public final class RightsSweep {
         }
         if (!found.changes.isEmpty()) {
             passHasFound = true;
-            var handed = writer.handOver(found.changes);
+            // A leaving replica hands its rights over, too.
+            var handed = issuer.commit(DueChanges.of(Work.ISSUE, found.changes));
             changesInRound += handed;
             if (handed < found.changes.size()) { // the next step repeats these keys
                 return end(changesInRound > 0 ? Result.HANDED : Result.REFUSED);

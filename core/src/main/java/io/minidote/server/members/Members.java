@@ -140,7 +140,8 @@ public final class Members implements Admissions {
         absentEdges = new AbsentEdges(settings, peers, time, knowledge, data, output);
         site = new SiteAnnouncement(self, peers, data, copies);
         folds = new FoldHandler(life, peers, time, knowledge, data, exchange, merges, writer);
-        upgrades = new UpgradeHandler(self, settings, life, peers, data, output, writer);
+        upgrades =
+                new UpgradeHandler(self, settings, life, peers, data, output, writer, writer.limit);
         joins =
                 new JoinHandler(
                         self,

@@ -8,8 +8,9 @@ import io.minidote.membership.Upgrade;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.FrameLimit;
+import io.minidote.server.data.Issuer;
 import io.minidote.server.data.ReplicaOutput;
-import io.minidote.server.data.Writer;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Roles;
@@ -32,7 +33,8 @@ final class UpgradeHandler {
     private final Roles peers;
     private final Contents data;
     private final ReplicaOutput output;
-    private final Writer writer;
+    private final Issuer issuer;
+    private final FrameLimit limit;
     private final Release release;
     private final LevelAnnouncement levelAnnouncement;
 
@@ -49,14 +51,16 @@ final class UpgradeHandler {
             Roles peers,
             Contents data,
             ReplicaOutput output,
-            Writer writer) {
+            Issuer issuer,
+            FrameLimit limit) {
         this.self = self;
         this.settings = settings;
         this.life = life;
         this.peers = peers;
         this.data = data;
         this.output = output;
-        this.writer = writer;
+        this.issuer = issuer;
+        this.limit = limit;
         release = settings.release();
         levelAnnouncement = new LevelAnnouncement(self, settings, data);
     }
@@ -94,10 +98,10 @@ final class UpgradeHandler {
             output.send(replica.name(), new PeerMessage.Refused(Upgrade.REFUSAL));
             return false;
         }
-        if (role.isEdge() && accepts != null && accepts.largest() < writer.limit.mostBytes()) {
+        if (role.isEdge() && accepts != null && accepts.largest() < limit.mostBytes()) {
             var why =
                     "limit.transaction is %d bytes at this edge, but the cluster needs %d: raise limit.value and the heap"
-                            .formatted(accepts.largest(), writer.limit.mostBytes());
+                            .formatted(accepts.largest(), limit.mostBytes());
             output.send(replica.name(), new PeerMessage.Refused(why));
             return false;
         }
@@ -133,21 +137,21 @@ final class UpgradeHandler {
         var hold = upgrade.hold();
         // A hold is written even if there is one: that may have been released elsewhere.
         return holds
-                ? writer.issue(hold.hold(Math.max(upgrade.level(), upgrade.requiredToJoin())))
-                : hold.isHeld() ? writer.issue(hold.release()) : Optional.empty();
+                ? issuer.issue(hold.hold(Math.max(upgrade.level(), upgrade.requiredToJoin())))
+                : hold.isHeld() ? issuer.issue(hold.release()) : Optional.empty();
     }
 
     /// Announces what this replica accepts, as soon as the members lack that. A wanted hold comes
     /// first, so every member that sees the announcement has the hold.
     void announce() {
         if (wantedHold != null && hasJustFounded()) {
-            writer.perform(levelAnnouncement); // a new cluster has no earlier release to go back to
+            issuer.perform(levelAnnouncement); // a new cluster has no earlier release to go back to
         }
         if (wantedHold != null && life.may(Work.MAINTAIN) && changeHold(wantedHold).isEmpty()) {
             wantedHold = null;
         }
         if (wantedHold == null) {
-            writer.perform(levelAnnouncement);
+            issuer.perform(levelAnnouncement);
         }
     }
 
@@ -159,7 +163,7 @@ final class UpgradeHandler {
 
     private boolean issue(ReplicaId replica, int accepts, int requires, int largest) {
         var before = data.get(Upgrade.key(replica));
-        return writer.issue(Upgrade.announcement(replica, before, accepts, requires, largest))
+        return issuer.issue(Upgrade.announcement(replica, before, accepts, requires, largest))
                 .isEmpty();
     }
 }
