@@ -1,5 +1,7 @@
 package io.minidote.api;
 
+import io.minidote.base.ByteRange;
+import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /// The strings of a map, viewed through two [Codec]s: see [Entries#as]. Redis clients see a hash.
 ///
@@ -65,12 +68,13 @@ public final class TypedMap<K, V> {
 
     /// An unmodifiable copy, in the order of the keys' bytes.
     public Map<K, V> entries() {
-        var entries = new LinkedHashMap<K, V>();
-        place.read()
-                .forEach(
-                        StringValue.TYPE,
-                        (key, string) ->
-                                entries.put(keys.decode(key), values.decode(string.value())));
+        var map = place.read();
+        var entries = LinkedHashMap.<K, V>newLinkedHashMap(map.strings());
+        BiConsumer<ByteRange, Bytes> put =
+                (key, value) -> entries.put(keys.decode(key.toBytes()), values.decode(value));
+        map.forEachString(
+                (key, value) -> put.accept(key, value.toBytes()),
+                (key, edited) -> put.accept(key, edited.value()));
         return Collections.unmodifiableMap(entries);
     }
 

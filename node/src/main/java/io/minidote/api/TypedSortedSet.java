@@ -63,8 +63,9 @@ public final class TypedSortedSet<T> {
     public SequencedMap<T, Double> range(int first, int last) {
         var ranking = place.read().ranking();
         var range = IndexRange.of(first, last, ranking.size());
-        var scores = new LinkedHashMap<T, Double>();
-        for (var each : ranking.slice((int) range.from(), (int) range.to())) {
+        var members = ranking.slice((int) range.from(), (int) range.to());
+        var scores = LinkedHashMap.<T, Double>newLinkedHashMap(members.size());
+        for (var each : members) {
             scores.put(codec.decode(each.member()), each.score());
         }
         return Collections.unmodifiableSequencedMap(scores);
