@@ -7,7 +7,7 @@ public enum Fitness {
     /// It has started or stalled in the last minute.
     SHAKY,
 
-    /// It is not ready, or refuses writes.
+    /// It is not ready, refuses writes, or its writer has been busy for many seconds.
     TROUBLED,
 
     /// It holds its clients for a stop, a leave or a merge in place.

@@ -49,6 +49,9 @@ public final class NearSteps {
         /// Whether replies wait for followers.
         boolean awaitsCopies();
 
+        /// Keeps the near hubs for the next start.
+        void store(List<String> near);
+
         void send(String hub, NearMessage message);
 
         /// Sends a [NearMessage.Probe] with the present time.
@@ -107,15 +110,19 @@ public final class NearSteps {
     private long checkedAt;
     private SortedSet<String> group = new TreeSet<>();
     private Set<String> followers = Collections.emptySet();
+    private List<String> stored;
     private @Nullable Claim claim;
 
     /// @param limit `peer.near`
+    /// @param stored the hubs of the latest [Host#store]
     /// @param run a random number
-    public NearSteps(String self, Duration limit, long run, long now, Host host) {
+    public NearSteps(
+            String self, Duration limit, List<String> stored, long run, long now, Host host) {
+        this.stored = stored;
         this.host = host;
         this.now = now;
         checkedAt = now;
-        nearness = new Nearness(self, limit);
+        nearness = new Nearness(self, limit, stored);
         election = new Election(self, run, now, new Consequences());
     }
 
@@ -160,6 +167,11 @@ public final class NearSteps {
     public Duration finish(Fitness fitness) {
         followGroup();
         nearness.takeDue(now).forEach(host::probe);
+        var near = nearness.toStore().orElse(stored);
+        if (!near.equals(stored)) {
+            stored = near;
+            host.store(near);
+        }
         var isMeasuring =
                 nearness.isMeasuring(
                         now,

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -16,7 +18,8 @@ import java.util.function.Predicate;
 /// Load only lengthens round trips. So one short round trip makes a hub near, and only many minutes
 /// of long ones withdraw that. A hub that counts this one as a member is near, too, until such
 /// minutes have passed. A restarted hub thus learns its group from the first echo of a member, even
-/// if that round trip is long.
+/// if that round trip is long. The near hubs are [stored][#toStore], so the group also outlasts a
+/// restart of all its members.
 ///
 /// All times are nanoseconds since any beginning.
 public final class Nearness {
@@ -69,9 +72,14 @@ public final class Nearness {
     private final long limit;
     private final Map<String, Hub> hubs = new TreeMap<>();
 
+    /// The hubs that were near before this start, until they appear.
+    private final Set<String> stored;
+
     /// @param limit `peer.near`
-    public Nearness(String self, Duration limit) {
+    /// @param stored the latest [#toStore] before this start
+    public Nearness(String self, Duration limit, Collection<String> stored) {
         this.self = self;
+        this.stored = new TreeSet<>(stored);
         this.limit = limit.toNanos();
     }
 
@@ -83,6 +91,9 @@ public final class Nearness {
             if (hub == null) {
                 hub = new Hub();
                 hub.appearedAt = now;
+                if (stored.remove(name)) {
+                    adopt(hub, now);
+                }
                 hubs.put(name, hub);
             }
             if (isConnected.test(name) && !hub.isConnected) {
@@ -155,8 +166,7 @@ public final class Nearness {
         }
     }
 
-    /// Keeps the word of a member here, so a group outlasts the restarts of all its hubs under
-    /// load.
+    /// Makes a hub near without a short round trip.
     private static void adopt(Hub hub, long now) {
         if (hub.distance == Distance.UNKNOWN || hub.distance == Distance.DISTANT) {
             hub.distance = Distance.NEAR;
@@ -181,6 +191,18 @@ public final class Nearness {
                         each.getValue().distance == Distance.NEAR && !each.getValue().isApart)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /// The near hubs, also those that have no Redis port at the moment. Empty while no hub is
+    /// known, as during a start.
+    public Optional<List<String>> toStore() {
+        return hubs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        hubs.entrySet().stream()
+                                .filter(each -> each.getValue().distance == Distance.NEAR)
+                                .map(Map.Entry::getKey)
+                                .toList());
     }
 
     /// The other members of the group.

@@ -14,7 +14,7 @@ class NearnessTest {
     private static final long MINUTE = 60_000 * MS;
     private static final List<String> HUBS = List.of("b", "c", "d");
 
-    private final Nearness nearness = new Nearness("a", Duration.ofMillis(5));
+    private final Nearness nearness = new Nearness("a", Duration.ofMillis(5), List.of());
     private long now = Long.MAX_VALUE - MINUTE;
 
     @BeforeEach
@@ -43,6 +43,20 @@ class NearnessTest {
         echo("b", 5, false);
         assertThat(nearness.group()).containsExactly("b");
         assertThat(awaits("b")).isFalse();
+    }
+
+    @Test
+    void storedHubsAreNearFromTheStart() {
+        echo("b", 5, false);
+        echo("c", 80, false);
+        echoApart("b");
+        var restarted = new Nearness("a", Duration.ofMillis(5), nearness.toStore().orElseThrow());
+        restarted.hubs(List.of(), _ -> false, now);
+        assertThat(restarted.toStore()).isEmpty();
+
+        restarted.hubs(HUBS, _ -> false, now);
+        assertThat(restarted.group()).containsExactly("b");
+        assertThat(restarted.toStore()).contains(List.of("b"));
     }
 
     @Test

@@ -8,9 +8,15 @@ import io.minidote.near.NearMessage;
 import io.minidote.near.host.HostNode;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.state.View;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 
 /// A running node as its group sees it.
 record NearFacts(NodeRuntime node, Eviction eviction) implements HostNode {
+
+    /// A primary yields after a turn of this length. Shorter ones are no failure.
+    private static final Duration LONGEST_TURN = Duration.ofSeconds(10);
 
     @Override
     public ReplicaId replica() {
@@ -23,6 +29,11 @@ record NearFacts(NodeRuntime node, Eviction eviction) implements HostNode {
     }
 
     @Override
+    public Optional<Path> folder() {
+        return node.storage.folder();
+    }
+
+    @Override
     public Fitness fitness() {
         if (!node.isComplete() || node.serving() instanceof Serving.NotYet) {
             return Fitness.LOADING;
@@ -30,7 +41,10 @@ record NearFacts(NodeRuntime node, Eviction eviction) implements HostNode {
         if (node.failover.isDraining() || node.isClosing()) {
             return Fitness.STOPPING;
         }
-        return node.readiness.suitsClients() ? Fitness.FIT : Fitness.TROUBLED;
+        return node.readiness.suitsClients()
+                        && node.loop.sinceTurnBegan().compareTo(LONGEST_TURN) < 0
+                ? Fitness.FIT
+                : Fitness.TROUBLED;
     }
 
     @Override

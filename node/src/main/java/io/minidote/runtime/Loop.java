@@ -97,6 +97,11 @@ public final class Loop implements Runnable {
         return turns.timeOfDay();
     }
 
+    /// The time since the latest turn has begun. An idle loop takes several turns a second.
+    public Duration sinceTurnBegan() {
+        return Duration.ofNanos(System.nanoTime() - turns.latestBegin());
+    }
+
     public Archive archive() {
         return node.archive;
     }

@@ -4,6 +4,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.near.Fitness;
 import io.minidote.near.NearMessage;
 import io.minidote.state.View;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /// The node of a [NearHost]. For any thread; no method blocks.
 public interface HostNode {
@@ -11,6 +13,9 @@ public interface HostNode {
     ReplicaId replica();
 
     View view();
+
+    /// The data directory; empty if nothing outlives the process.
+    Optional<Path> folder();
 
     /// Never [Fitness#SHAKY].
     Fitness fitness();

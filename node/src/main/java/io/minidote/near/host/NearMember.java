@@ -58,6 +58,7 @@ final class NearMember {
     private final Thread thread;
     private final CatchUps catchUps;
     private final Farewells farewells;
+    private final StoredNearness stored;
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
 
     // Only the thread changes these.
@@ -95,7 +96,10 @@ final class NearMember {
         catchUps = new CatchUps(node);
         farewells = new Farewells(node, tunnels);
         run = ThreadLocalRandom.current().nextLong();
-        steps = new NearSteps(self, limit, run, System.nanoTime(), new Surroundings());
+        stored = new StoredNearness(node.folder(), limit);
+        steps =
+                new NearSteps(
+                        self, limit, stored.read(), run, System.nanoTime(), new Surroundings());
         thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -112,6 +116,7 @@ final class NearMember {
     void end() {
         hasEnded = true;
         wake();
+        stored.close();
     }
 
     void leave(Duration limit) {
@@ -407,6 +412,11 @@ final class NearMember {
         @Override
         public boolean awaitsCopies() {
             return !copies.isEmpty();
+        }
+
+        @Override
+        public void store(List<String> near) {
+            stored.store(near);
         }
 
         @Override

@@ -31,6 +31,9 @@ enum Flaw {
     /// A stopping hub does not hand over.
     NO_HAND_OVER,
 
+    /// A start does not know the near hubs of the one before.
+    NOT_STORED,
+
     /// Each round trip is measured as zero.
     NO_DISTANCE
 }

@@ -3,6 +3,7 @@ package io.minidote.sim.near;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.near.NearRole;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The machine of a hub, which outlives its processes.
@@ -17,6 +18,7 @@ final class Hub {
 
     ReplicaId replica;
     VectorClock disk = VectorClock.EMPTY;
+    List<String> storedNear = List.of();
     @Nullable HubProcess process;
 
     /// Without power it refuses no connection.
@@ -27,6 +29,9 @@ final class Hub {
 
     boolean getsData = true;
     boolean isTroubled;
+
+    /// Whether its writer is in a turn that does not end.
+    boolean isBusy;
 
     Hub(World world, String name, Group group, long place) {
         this.world = world;
@@ -50,6 +55,7 @@ final class Hub {
     void loseDisk() {
         replica = new ReplicaId(name, replica.incarnation() + 1);
         disk = VectorClock.EMPTY;
+        storedNear = List.of();
     }
 
     NearRole role() {

@@ -100,7 +100,7 @@ final class HubProcess implements NearSteps.Host {
         stage = world.chance.percent(25) ? Stage.DOORLESS : Stage.READING;
         run = world.chance.seed();
         door = new Door(world, this);
-        steps = new NearSteps(hub.name, NEAR, run, world.nanos(), this);
+        steps = new NearSteps(hub.name, NEAR, hub.storedNear, run, world.nanos(), this);
     }
 
     // --- the life of the process
@@ -399,11 +399,11 @@ final class HubProcess implements NearSteps.Host {
         sync();
     }
 
-    private void sync() {
+    void sync() {
         while (!syncs.isEmpty() && hub.disk.covers(syncs.element().clock())) {
             syncs.remove().then().run();
         }
-        if (!isSyncing && !hub.disk.covers(working)) {
+        if (!isSyncing && !hub.isBusy && !hub.disk.covers(working)) {
             isSyncing = true;
             var clock = working;
             later(world.chance.between(MS, 4 * MS), () -> synced(clock));
@@ -533,6 +533,13 @@ final class HubProcess implements NearSteps.Host {
     @Override
     public boolean awaitsCopies() {
         return !copies.isEmpty();
+    }
+
+    @Override
+    public void store(List<String> near) {
+        if (world.flaw != Flaw.NOT_STORED) {
+            hub.storedNear = near;
+        }
     }
 
     @Override

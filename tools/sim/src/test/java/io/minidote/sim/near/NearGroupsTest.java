@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.sim.near.Scenarios.Scenario;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,8 @@ class NearGroupsTest {
 
     @Test
     void seedsThatOnceFailedHold() {
-        assertHolds(LongStream.of(100_075, 100_123, 100_401, 101_323), List.of(Scenario.values()));
+        var ofThatTime = List.copyOf(EnumSet.range(Scenario.KILL, Scenario.OVERLAPPING_FAULTS));
+        assertHolds(LongStream.of(100_075, 100_123, 100_401, 101_323), ofThatTime);
     }
 
     @Test
@@ -70,6 +72,7 @@ class NearGroupsTest {
         "NO_FOLLOWERS, PARTITION, PRIMARY_RESTS",
         "RESENDS, KILL, NOTHING_TWICE",
         "NO_DISTANCE, PAUSE, GROUPS_AGREE",
+        "NOT_STORED, RESTART_OF_ALL, UNIQUE_REPLIES",
         "NO_HAND_OVER, STOP, STOP_IS_SILENT",
         "ENDLESS_WAIT, LAGGING, BOUNDED_WAITS"
     })

@@ -32,7 +32,9 @@ final class Scenarios {
         PARTITION(Scenarios::partition),
         ANY_LINKS(Scenarios::anyLinks),
         LAGGING(Scenarios::lagging),
-        OVERLAPPING_FAULTS(Scenarios::overlappingFaults);
+        OVERLAPPING_FAULTS(Scenarios::overlappingFaults),
+        RESTART_OF_ALL(Scenarios::restartOfAll),
+        BUSY_WRITER(Scenarios::busyWriter);
 
         private final Consumer<Scenarios> faults;
 
@@ -329,6 +331,24 @@ final class Scenarios {
         after(1_000, troubled.equals(group.hubs) ? 1 : 0);
     }
 
+    /// The writer of the primary is busy for long, and the hub counts as troubled after 10 s.
+    private void busyWriter() {
+        var hub = group.primary();
+        before(
+                "busy writer at " + hub,
+                Terms.failedPrimary(10_000 + SILENT + (isPair() ? SILENT : 0)));
+        hub.isBusy = true;
+        world.run(10_000);
+        group.checkChanges(0);
+        hub.isTroubled = true;
+        world.run(4_000, 8_000);
+        world.check(group.primary() != hub, Rule.PRIMARY_RESTS, "a busy primary");
+        hub.isBusy = false;
+        hub.isTroubled = false;
+        process(hub).sync();
+        after(1_500, 1);
+    }
+
     /// The primary stops while a link between two followers is cut. A third reaches both.
     private void stopBesideACut() {
         if (group.hubs.size() < 4) {
@@ -348,6 +368,15 @@ final class Scenarios {
     }
 
     // --- faults that end P17
+
+    /// All hubs of the group end together, and start while every round trip is long.
+    private void restartOfAll() {
+        before("kill all", Terms.BROKEN);
+        group.hubs.forEach(Hub::kill);
+        world.isLoaded = true;
+        group.hubs.forEach(hub -> world.in(chance.between(0, 300 * MS), hub::start));
+        after(5_000, ANY);
+    }
 
     /// A hub that was down returns, and one member can't reach it. It then becomes the primary.
     private void startBehindACut() {
@@ -411,7 +440,6 @@ final class Scenarios {
 
     /// Waits end, nothing is lost or doubled, and the promise returns.
     private void overlappingFaults() {
-        var first = group.hubs.stream().map(Scenarios::process).toList();
         for (var i = 0; i < 6; i++) {
             var hub = chance.percent(50) ? group.primary() : chance.pick(group.hubs);
             before("at " + hub, Terms.BROKEN);
@@ -430,11 +458,6 @@ final class Scenarios {
             if (hub.process == null || hub.process.isStopping()) {
                 restart(hub);
             }
-        }
-        if (world.isLoaded && first.stream().noneMatch(HubProcess::isAlive)) {
-            // Nearness is not stored. If all hubs have restarted, it takes a short round trip.
-            world.isLoaded = false;
-            world.run(10_000);
         }
         after(5_000, ANY);
     }
