@@ -12,6 +12,7 @@ import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.SlowLinks;
+import io.minidote.node.Setting;
 import io.minidote.storage.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -196,6 +197,7 @@ final class ClusterCommand implements Callable<Integer> {
         if (roundTrip.compareTo(LONGEST_ROUND_TRIP) > 0) {
             throw misuse("--round-trip is %d ms, but must be at most 1 s", roundTrip.toMillis());
         }
+        checkNear();
         checkSites();
         checkEdges();
         check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
@@ -255,6 +257,12 @@ final class ClusterCommand implements Callable<Integer> {
         }
         throw new CommandFailed(
                 ExitCode.FAILED, "all nodes have ended; their logs are in " + folder);
+    }
+
+    private void checkNear() {
+        if (near != null && !Setting.PEER_NEAR.accepts(near)) {
+            throw misuse("--near is '%s', but must be %s", near, Setting.PEER_NEAR.values());
+        }
     }
 
     private void checkSites() {

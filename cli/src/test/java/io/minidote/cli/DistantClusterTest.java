@@ -123,5 +123,7 @@ class DistantClusterTest {
                 .contains("--bandwidth", "'10mb'", "20 Mbit/s");
         assertThat(Said.by("cluster", "--round-trip", "5s").err())
                 .contains("--round-trip is 5000 ms, but must be at most 1 s");
+        assertThat(Said.by("cluster", "--near", "soon").err())
+                .contains("--near is 'soon', but must be", "off");
     }
 }

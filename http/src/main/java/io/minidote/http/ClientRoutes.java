@@ -106,7 +106,8 @@ final class ClientRoutes {
                 .put("command", client.lastCommand())
                 .put("blocked", client.waits)
                 .put("subscribed", client.hears())
-                .put("in_transaction", client.queued != ClientInfo.NO_TRANSACTION);
+                .put("in_transaction", client.queued != ClientInfo.NO_TRANSACTION)
+                .put("relayed", client.isAway);
     }
 
     private Reply disconnect(Call call) {

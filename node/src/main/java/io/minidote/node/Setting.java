@@ -125,6 +125,17 @@ public final class Setting<T> implements AllSettings {
         return kind.print().apply(value);
     }
 
+    /// Whether a text is one of its [#values].
+    public boolean accepts(String text) {
+        NullCheck.of(text, "text");
+        try {
+            var _ = parse(text, "");
+            return true;
+        } catch (WrongConfiguration _) {
+            return false;
+        }
+    }
+
     /// @param source where the text was found, for the message
     T parse(String text, String source) {
         try {

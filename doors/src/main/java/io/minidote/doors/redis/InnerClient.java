@@ -75,7 +75,7 @@ public final class InnerClient implements AutoCloseable {
 
     /// The database that the connection has selected.
     public int database() {
-        connection.recall(RECALL).join();
+        connection.moves().recall(RECALL).join();
         return connection.clientInfo().database;
     }
 

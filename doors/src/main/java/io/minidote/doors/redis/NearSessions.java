@@ -44,7 +44,7 @@ record NearSessions(
     @Override
     public void gather(Runnable then) {
         var _ =
-                whenAll(Connection::hasGathered, GATHERING, _ -> {})
+                whenAll(each -> each.moves().hasGathered(), GATHERING, _ -> {})
                         .completeOnTimeout(
                                 null,
                                 GATHERING.toMillis(),
@@ -55,10 +55,10 @@ record NearSessions(
     @Override
     public void settle(Runnable then) {
         var _ =
-                whenAll(Connection::beginsNoWrite, SETTLING, Connection::close)
+                whenAll(each -> each.dispatcher().beginsNoWrite(), SETTLING, Connection::close)
                         .thenCompose(_ -> door.acceptedWrites().settle())
                         .thenCompose(_ ->
-                                door.sharedSettings()
+                                door.groupNotices()
                                         .sendScripts(door.scripts().texts())
                                         .completeOnTimeout(
                                                 null, SETTLING.toMillis(), TimeUnit.MILLISECONDS))
@@ -125,7 +125,7 @@ record NearSessions(
 
     @Override
     public void followedBy(NearRole.Route member) {
-        door.sharedSettings().sendAll(member);
+        door.groupNotices().sendAll(member);
     }
 
     @Override
@@ -136,7 +136,7 @@ record NearSessions(
     @Override
     public void enter(HostChannel channel, MovingSession session) {
         var connection = connections.apply(channel, session.id());
-        connection.enter(session);
+        connection.moves().enter(session);
         channel.pipeline().addLast(connection).fireChannelActive();
     }
 

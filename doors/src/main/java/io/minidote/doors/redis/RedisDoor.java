@@ -34,6 +34,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -257,14 +258,21 @@ public final class RedisDoor implements AutoCloseable {
         return context.replica().isReadOnly();
     }
 
-    /// The connected clients, the oldest first.
+    /// The connected clients, the oldest first: also those that this node relays to its primary,
+    /// and those that other nodes relay to it.
     public List<ClientInfo> clients() {
-        return context.connections().stream().map(Connected::clientInfo).toList();
+        return context.allConnections().stream()
+                .map(Connected::clientInfo)
+                .sorted(Comparator.comparingLong(each -> each.id))
+                .toList();
     }
 
     /// Closes the connection of a client. Returns false if no client has this id.
     public boolean disconnect(long id) {
-        var found = context.connection(id);
+        var found =
+                context.allConnections().stream()
+                        .filter(each -> each.clientInfo().id == id)
+                        .findAny();
         found.ifPresent(Connected::close);
         return found.isPresent();
     }

@@ -35,7 +35,7 @@ const clientLine = client => h('tr', { 'data-key': client.id },
   h('td', { class: 'quiet' }, client.id), h('td', { class: 'mono' }, client.address),
   [client.name, client.user, client.library, client.database, seconds(client.age_seconds), seconds(client.idle_seconds)].map(each => h('td', {}, each)),
   h('td', {}, h('span', { class: 'mono' }, client.command),
-    ['blocked', 'subscribed', 'in_transaction'].map(state => client[state] && [' ', h('span', { class: 'badge' }, state.replace('_', ' '))])),
+    ['blocked', 'subscribed', 'in_transaction', 'relayed'].map(state => client[state] && [' ', h('span', { class: 'badge' }, state.replace('_', ' '))])),
   h('td', { class: 'num' }, button('Disconnect', () => disconnect(client), { class: 'plain', 'aria-label': `Disconnect ${client.name || client.address}` })));
 
 async function disconnect({ id, name, address }) {

@@ -20,7 +20,7 @@ import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.pubsub.Invalidations;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.pubsub.Subscriptions;
-import io.minidote.doors.redis.relay.SharedSettings;
+import io.minidote.doors.redis.relay.GroupNotices;
 import io.minidote.doors.redis.script.RunningScript;
 import io.minidote.doors.redis.script.ScriptCache;
 import io.minidote.doors.redis.script.ScriptContext;
@@ -69,7 +69,7 @@ public final class DoorContext implements ScriptContext {
     private final RedisDoorOptions options;
     private final ReplicaAccess replica;
     private final NearGroup near;
-    private final SharedSettings sharedSettings;
+    private final GroupNotices groupNotices;
     private final Admin admin;
     private final NodeInfo nodeInfo;
     private final @Nullable ShardMap shards;
@@ -128,7 +128,7 @@ public final class DoorContext implements ScriptContext {
             CommandTable commands,
             NearGroup near) {
         this.near = near;
-        sharedSettings = new SharedSettings(near);
+        groupNotices = new GroupNotices(near);
         this.options = options;
         this.replica = replica;
         eviction = replica.eviction();
@@ -273,8 +273,8 @@ public final class DoorContext implements ScriptContext {
         return near;
     }
 
-    public SharedSettings sharedSettings() {
-        return sharedSettings;
+    public GroupNotices groupNotices() {
+        return groupNotices;
     }
 
     public Admin admin() {

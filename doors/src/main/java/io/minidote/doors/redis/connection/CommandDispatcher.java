@@ -161,7 +161,7 @@ public final class CommandDispatcher {
         if (moves.mayTravel() && diverts(route, request)) {
             return;
         }
-        var rejected = admission.rejection(command, request);
+        var rejected = admission.rejection(command, request).or(() -> moves.refusal(command));
         if (rejected.isPresent()) {
             // A host may have become read-only since the session was asked.
             if (rejected.get().equals(Errors.READ_ONLY) && diverts(route, request)) {
@@ -199,12 +199,14 @@ public final class CommandDispatcher {
         return diverts;
     }
 
-    /// Whether a request waits that has yet to pass its checks.
-    boolean holdsUnchecked() {
-        return unchecked != null && replyQueue.isHolding();
+    /// Whether the replica has all writes of this client, if no further request passes its checks.
+    public boolean beginsNoWrite() {
+        return client.clientInfo().staysAtHome
+                || (!replyQueue.isHolding() || unchecked != null)
+                        && (!updates.isBlocked() || moves.runsReads());
     }
 
-    /// Makes such a request the next one again, for another node.
+    /// Makes a request that waits before its checks the next one again, for another node.
     void withdrawUnchecked() {
         var request = unchecked;
         if (request != null && replyQueue.isHolding()) {

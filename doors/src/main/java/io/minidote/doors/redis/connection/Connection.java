@@ -18,7 +18,6 @@ import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
 import io.minidote.doors.redis.pubsub.Subscriptions;
 import io.minidote.doors.redis.relay.HostChannel;
-import io.minidote.doors.redis.relay.MovingSession;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -26,10 +25,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +71,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     private final Tracking tracking;
     private final CommandDispatcher dispatcher;
     private final ConnectionGate gate;
+    private final SessionParts parts;
     private final SessionMoves moves;
     private final Login login;
     private final Authentication authentication;
@@ -114,7 +111,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         objectWatch = new ObjectWatch(client, replyQueue, session);
         gate = new ConnectionGate(client, incoming, replyQueue);
         authentication = new Authentication(client, replyQueue, updates, gate);
-        var parts =
+        parts =
                 new SessionParts(
                         client,
                         session,
@@ -122,7 +119,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                         subscriptions,
                         tracking,
                         objectWatch,
-                        this::monitor);
+                        outgoing);
         var arrival = new SessionArrival(client, replyQueue, parts);
         moves =
                 new SessionMoves(
@@ -218,6 +215,14 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
 
     public Tracking tracking() {
         return tracking;
+    }
+
+    public SessionParts parts() {
+        return parts;
+    }
+
+    public SessionMoves moves() {
+        return moves;
     }
 
     @Override
@@ -330,11 +335,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         exports.end();
         updates.leave();
         replyQueue.end();
-        transaction.reset();
-        subscriptions.end();
-        objectWatch.end();
-        tracking.end();
-        door.monitors().leave(clientInfo);
+        parts.end();
         outgoing.writeMessages();
         incoming.release();
         inputTurn.leave();
@@ -600,66 +601,5 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         if (replyQueue.isEmpty() || outgoing.untaken() > 0) {
             replyQueue.abandon();
         }
-    }
-
-    // --- near hubs
-
-    /// Continues a session of another node. It must precede all events of the channel.
-    public void enter(MovingSession moved) {
-        moves.enter(moved);
-    }
-
-    /// See [SessionMoves#hasGathered].
-    public boolean hasGathered() {
-        return moves.hasGathered();
-    }
-
-    /// Whether the replica has all writes of this client, if no further request passes its checks.
-    public boolean beginsNoWrite() {
-        return clientInfo.staysAtHome
-                || (!replyQueue.isHolding() || dispatcher.holdsUnchecked())
-                        && (!updates.isBlocked() || moves.runsReads());
-    }
-
-    /// Brings the session home, so that [#clientInfo] is up to date. From any thread.
-    public CompletableFuture<Boolean> recall(Duration limit) {
-        var isHome =
-                new CompletableFuture<Boolean>()
-                        .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
-        if (clientInfo.isAway) {
-            thread().execute(() -> recall(isHome));
-        } else {
-            isHome.complete(true);
-        }
-        return isHome;
-    }
-
-    private void recall(CompletableFuture<Boolean> isHome) {
-        if (moves.recall()) {
-            isHome.complete(true);
-        } else if (!isHome.isDone()) {
-            var _ = client.later(Duration.ofMillis(1), () -> recall(isHome));
-        }
-    }
-
-    /// MONITOR: receives the commands of all clients, until RESET.
-    public void monitor() {
-        var monitors = door.monitors();
-        monitors.enter(
-                clientInfo,
-                (line, bytes) -> outgoing.hear(line, bytes, () -> monitors.has(clientInfo)));
-    }
-
-    /// RESET: the state of a new connection.
-    public void reset() {
-        outgoing.writeMessages();
-        transaction.reset();
-        subscriptions.end();
-        objectWatch.end();
-        tracking.end();
-        door.monitors().leave(clientInfo);
-        clientInfo.reset();
-        login.reset();
-        client.replyMode().reset();
     }
 }

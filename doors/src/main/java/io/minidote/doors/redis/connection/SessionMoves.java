@@ -6,6 +6,7 @@ import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
+import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.relay.HomeEnd;
 import io.minidote.doors.redis.relay.HostChannel;
 import io.minidote.doors.redis.relay.MovingSession;
@@ -16,7 +17,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// A session moves only when all its begun requests are answered, and takes the others along. So no
 /// request runs twice. A blocked command counts as not begun. [SessionPlace] has the rules for
 /// where it belongs. Runs on the connection's event loop.
-final class SessionMoves {
+public final class SessionMoves {
 
     /// A waiting session looks again after this time, even if its node has reported no change.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
@@ -152,12 +155,24 @@ final class SessionMoves {
     }
 
     private void divertAtHost(NearRole role, Command command) {
-        if (place.needsHome(command)) {
+        if (place.needsHome(command) && parts.canMove()) {
             isForHome = true;
             stage = Stage.LEAVING;
         } else if (!place.runsAll(role)) {
             stage = place.staysAtHost(role) ? Stage.WAITING : Stage.LEAVING;
         }
+    }
+
+    /// The error for a command that needs the home while the session can't return there.
+    Optional<Answer> refusal(Command command) {
+        return host != null && !parts.canMove() && place.needsHome(command)
+                ? Optional.of(
+                        Answer.error(
+                                ("ERR '%s' is about the node of this connection, but its interactive"
+                                                + " transaction runs at the primary; end the"
+                                                + " transaction first, or use another connection")
+                                        .formatted(command.name())))
+                : Optional.empty();
     }
 
     // --- moving
@@ -284,8 +299,8 @@ final class SessionMoves {
         }
     }
 
-    /// Begins a connection at a host.
-    void enter(MovingSession session) {
+    /// Begins a connection at a host. It must precede all events of the channel.
+    public void enter(MovingSession session) {
         client.clientInfo().isAway = true;
         var _ = arrival.begin(session);
         beginArrival(session);
@@ -382,11 +397,32 @@ final class SessionMoves {
     /// Lets the session return from its host.
     ///
     /// @return whether it is at home
-    boolean recall() {
+    private boolean recall() {
         if (relay != null) {
             relay.release();
         }
         return relay == null;
+    }
+
+    /// Brings the session home, so that its client's info is up to date. From any thread.
+    public CompletableFuture<Boolean> recall(Duration limit) {
+        var isHome =
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
+        if (client.clientInfo().isAway) {
+            client.connected().thread().execute(() -> recall(isHome));
+        } else {
+            isHome.complete(true);
+        }
+        return isHome;
+    }
+
+    private void recall(CompletableFuture<Boolean> isHome) {
+        if (recall()) {
+            isHome.complete(true);
+        } else if (!isHome.isDone()) {
+            var _ = client.later(Duration.ofMillis(1), () -> recall(isHome));
+        }
     }
 
     /// Closes the connection of a session that is elsewhere, when its begun requests are answered.
@@ -406,7 +442,7 @@ final class SessionMoves {
     }
 
     /// Whether the next claimant can serve without this client missing a message.
-    boolean hasGathered() {
+    public boolean hasGathered() {
         var role = group.role(System.nanoTime());
         if (host != null || client.isClosing()) {
             return true;

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
+import io.minidote.doors.redis.client.Outgoing;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.pubsub.ClientSubscriptions;
@@ -15,20 +16,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Takes the state of a session out of its connection, and puts it into another one.
+/// The state of a session. It can be reset, or taken out of its connection and put into another.
 ///
 /// Some state has a meaning only at its node. So watched keys count as changed, a tracking client
 /// is told to empty its cache, and MINIDOTE.WATCH ends. Runs on the connection's event loop.
-///
-/// @param monitor begins MONITOR
-record SessionParts(
+public record SessionParts(
         Client client,
         ClientSession session,
         ClientTransaction transaction,
         ClientSubscriptions subscriptions,
         Tracking tracking,
         ObjectWatch objectWatch,
-        Runnable monitor) {
+        Outgoing outgoing) {
 
     /// Whether the client gets messages that only the primary has in full.
     boolean listens() {
@@ -77,11 +76,33 @@ record SessionParts(
                         subscriptions.list(Kind.SHARDS),
                         tracking.request(),
                         transaction.queued());
+        end();
+        return taken;
+    }
+
+    /// Ends the transaction, and all that sends messages to the client.
+    void end() {
         transaction.reset();
         subscriptions.end();
+        objectWatch.end();
         tracking.end();
-        client.door().monitors().leave(info);
-        return taken;
+        client.door().monitors().leave(client.clientInfo());
+    }
+
+    /// RESET: the state of a new connection.
+    public void reset() {
+        outgoing.writeMessages();
+        end();
+        client.clientInfo().reset();
+        client.login().reset();
+        client.replyMode().reset();
+    }
+
+    /// MONITOR: receives the commands of all clients, until RESET.
+    public void monitor() {
+        var monitors = client.door().monitors();
+        var info = client.clientInfo();
+        monitors.enter(info, (line, bytes) -> outgoing.hear(line, bytes, () -> monitors.has(info)));
     }
 
     private Set<Flag> flags() {
@@ -151,7 +172,7 @@ record SessionParts(
         subscriptions.resume(Kind.PATTERNS, moved.patterns());
         subscriptions.resume(Kind.SHARDS, moved.shardChannels());
         if (moved.has(Flag.MONITORS)) {
-            monitor.run();
+            monitor();
         }
         if (moved.has(Flag.WATCHES)) {
             transaction.watchChanged();

@@ -69,7 +69,7 @@ public final class WriteSwitch {
         // Relayed clients write at the primary until they are back.
         var recalled =
                 door.allConnections().stream()
-                        .map(each -> ((Connection) each).recall(PATIENCE))
+                        .map(each -> ((Connection) each).moves().recall(PATIENCE))
                         .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(
                         found, CompletableFuture.allOf(recalled), door.acceptedWrites().settle())

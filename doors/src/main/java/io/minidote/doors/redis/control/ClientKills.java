@@ -80,7 +80,7 @@ public final class ClientKills {
     ///
     /// @return their number at this node
     private static int kill(Connection connection, List<Bytes> filters, boolean skipMe) {
-        connection.door().sharedSettings().spreadKill(filters);
+        connection.door().groupNotices().spreadKill(filters);
         var killed =
                 connection.door().connections().stream()
                         .filter(matching(filters))

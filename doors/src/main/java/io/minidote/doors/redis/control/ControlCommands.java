@@ -255,7 +255,7 @@ public final class ControlCommands {
     }
 
     private static Answer reset(Connection connection, Request request) {
-        connection.reset();
+        connection.parts().reset();
         return new Answer.Status("RESET");
     }
 

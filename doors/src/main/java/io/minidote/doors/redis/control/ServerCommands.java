@@ -129,7 +129,7 @@ public final class ServerCommands {
                             "Sends all commands of this replica's clients to this connection, until "
                                     + "RESET.",
                             (connection, _) -> {
-                                connection.monitor();
+                                connection.parts().monitor();
                                 return Answer.OK;
                             },
                             Fact.OtherKeys.ALL,
@@ -227,13 +227,13 @@ public final class ServerCommands {
         hints.forEach(connection.door().hints()::set);
         var all = new TreeMap<>(hints);
         changes.forEach((tunable, value) -> all.put(tunable.name(), value));
-        connection.door().sharedSettings().spread(all);
+        connection.door().groupNotices().spread(all);
         return Answer.OK;
     }
 
     /// Takes a value that a client has set at the primary.
     public static void adopt(DoorContext door, String name, String value) {
-        door.sharedSettings().keep(Map.of(name, value));
+        door.groupNotices().keep(Map.of(name, value));
         if (Hints.has(name)) {
             door.hints().set(name, value);
         }

@@ -32,7 +32,7 @@ enum RelaySignal {
     /// From the host: the parts are the session, and the requests that have not begun.
     RETURN,
 
-    /// The parts are [SharedSettings]. Such a tunnel has no client.
+    /// The parts are values of CONFIG SET. The tunnels of [GroupNotices] have no client.
     SETTINGS,
 
     /// The same for the texts of scripts.

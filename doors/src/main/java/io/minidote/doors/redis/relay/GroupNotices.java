@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// Passes on what a primary has only in memory, so that its successor acts like it: the values of
-/// CONFIG SET, and the scripts of EVAL. It passes CLIENT KILL on, too. For any thread.
-public final class SharedSettings {
+/// The notices of a primary to the other members of its group: the values of CONFIG SET, the
+/// scripts of EVAL, and the filters of CLIENT KILL. They are in no log, so replication omits them.
+/// For any thread.
+public final class GroupNotices {
 
     /// The end of a tunnel that carries one value. The receiver closes it.
     private static final class Delivery extends TunnelEnd {
@@ -40,7 +41,7 @@ public final class SharedSettings {
     private final NearGroup group;
     private final Map<String, String> values = new ConcurrentSkipListMap<>();
 
-    public SharedSettings(NearGroup group) {
+    public GroupNotices(NearGroup group) {
         this.group = group;
     }
 
