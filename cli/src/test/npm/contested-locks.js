@@ -1,4 +1,4 @@
-// A client of Redlock at each node; all ask for each lock at once. NearApplicationsTest runs it:
+// A client of Redlock at each node; all ask for each lock at once. NearApplications runs it:
 //
 //     node contested-locks.js PORT…
 

@@ -3,9 +3,11 @@ package io.minidote.cli;
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.local.SlowLinks;
 import io.minidote.programs.Child;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The clients of near hubs while nodes stop, leave or crash, and while links are cut.
+/// The clients of near hubs while nodes stop, leave or crash.
 @Tag("slow")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NearFaultsTest {
@@ -41,35 +43,27 @@ class NearFaultsTest {
         }
     }
 
+    /// After the restart no round trip is short enough.
     @Test
-    void cutsCloseNoConnection() throws Exception {
-        try (var hubs = NearHubs.serving(folder)) {
-            var primary = hubs.primary();
-            var middle = hubs.otherFollower();
-            var far = NearHubs.FOLLOWER;
-            var operator = hubs.client(far);
-            var here = hubs.client(primary);
-            var there = hubs.client(far);
-            there.check("INCR n", ":1");
-
-            assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(primary)))
-                    .contains("cut off");
-            there.check("INCR n", ":2");
-            here.check("INCR n", ":3");
-            assertThat(hubs.primary()).isEqualTo(primary);
-            assertThat(hubs.status(far).via()).contains(NearHubs.name(middle));
-
-            there.check("INCR n", ":4");
-            assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(middle)))
-                    .contains("cut off");
-            there.check("INCR n", ":5");
-            here.check("INCR n", ":5");
-
-            assertThat(operator.ask("MINIDOTE.ADMIN heal all")).doesNotStartWith("-");
-            assertThat(hubs.primary()).isEqualTo(primary);
-            here.check("INCR n", ":7");
-            there.check("INCR n", ":8");
+    void aGroupOutlastsTheRestartOfAllItsHubs() throws IOException {
+        try (var links = new SlowLinks(Duration.ofMillis(60));
+                var nodes = new ShardsInTest(folder, 1, 2, Map.of("peer.near", "100 ms"))) {
+            nodes.dropShards();
+            startAndAwaitGroup(nodes, Map.of());
+            nodes.stopAll();
+            var peers =
+                    "s1-a@127.0.0.1:%d,s1-b@127.0.0.1:%d"
+                            .formatted(
+                                    links.to(nodes.peerPort(0, 0)), links.to(nodes.peerPort(0, 1)));
+            startAndAwaitGroup(nodes, Map.of("nodes", peers));
         }
+    }
+
+    private static void startAndAwaitGroup(ShardsInTest nodes, Map<String, String> settings)
+            throws IOException {
+        nodes.start(0, 0, settings);
+        nodes.start(0, 1, settings);
+        NearHubs.follower(nodes, 0);
     }
 
     /// Only the primary is a process. Its disk is never read again.

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Three near hubs in the JVM of the test, numbered from 0, and the clients of one test.
@@ -67,7 +70,7 @@ final class NearHubs implements AutoCloseable {
     }
 
     NearStatus status(int node) {
-        return nodes.node(0, node).nearStatus();
+        return nodes.node(0, node).near().status();
     }
 
     /// Waits until all nodes have one primary, and returns it.
@@ -92,6 +95,32 @@ final class NearHubs implements AutoCloseable {
             found[0] = primaries.getFirst();
         });
         return found[0];
+    }
+
+    /// Waits until the two sites of a shard form a group, and returns its follower.
+    static int follower(ShardsInTest nodes, int shard) {
+        eventually(() ->
+                assertThat(List.of(role(nodes, shard, 0), role(nodes, shard, 1)))
+                        .containsExactlyInAnyOrder(NearRole.Kind.PRIMARY, NearRole.Kind.FOLLOWER));
+        return role(nodes, shard, 0) == NearRole.Kind.FOLLOWER ? 0 : 1;
+    }
+
+    private static NearRole.Kind role(ShardsInTest nodes, int shard, int site) {
+        return nodes.node(shard, site).near().status().role();
+    }
+
+    /// Keeps the writer of a node in one turn, until the result is closed.
+    AutoCloseable occupyWriter(int node) throws InterruptedException {
+        var begun = new CountDownLatch(1);
+        var released =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, 1, TimeUnit.MINUTES);
+        nodes.node(0, node)
+                .inspect(_ -> {
+                    begun.countDown();
+                    released.join();
+                });
+        assertThat(begun.await(1, TimeUnit.MINUTES)).isTrue();
+        return () -> released.complete(true);
     }
 
     /// The follower that is not [#FOLLOWER].

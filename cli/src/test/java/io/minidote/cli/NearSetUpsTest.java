@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import static io.minidote.cli.NearHubs.follower;
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,11 +9,9 @@ import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.NodePlace;
-import io.minidote.near.NearRole;
 import io.minidote.near.NearStatus;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,18 +29,6 @@ class NearSetUpsTest {
     private static final Map<String, String> NEAR = Map.of("peer.near", "1 s");
 
     @TempDir private Path folder;
-
-    /// Of the two sites of a shard.
-    private static int follower(ShardsInTest nodes, int shard) {
-        eventually(() ->
-                assertThat(List.of(role(nodes, shard, 0), role(nodes, shard, 1)))
-                        .containsExactlyInAnyOrder(NearRole.Kind.PRIMARY, NearRole.Kind.FOLLOWER));
-        return role(nodes, shard, 0) == NearRole.Kind.FOLLOWER ? 0 : 1;
-    }
-
-    private static NearRole.Kind role(ShardsInTest nodes, int shard, int site) {
-        return nodes.node(shard, site).nearStatus().role();
-    }
 
     @Test
     void aFollowerDemandsTheCertificateAndThePasswordBeforeItRelays() throws Exception {
@@ -144,7 +131,7 @@ class NearSetUpsTest {
             try (var edge = NodeInTest.serving(folder.resolve("edge"), settings);
                     var local = new InlineClient(edge.port())) {
                 local.check("INCR n", ":2");
-                assertThat(edge.server().node().nearStatus()).isEqualTo(NearStatus.NONE);
+                assertThat(edge.server().node().near().status()).isEqualTo(NearStatus.NONE);
                 eventually(() -> assertThat(one.ask("GET n")).isEqualTo("2"));
                 assertThat(hubs.status(primary).members()).hasSize(3);
             }

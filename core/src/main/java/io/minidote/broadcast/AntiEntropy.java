@@ -99,6 +99,11 @@ public final class AntiEntropy {
     /// The last event of this replica that may be sent.
     private long persisted;
 
+    /// Own events after this one go only to [#exempt].
+    private long withheldAfter = Long.MAX_VALUE;
+
+    private String exempt = "";
+
     /// The events that can be read from the log, unless they are pruned.
     private VectorClock logged = VectorClock.EMPTY;
 
@@ -283,6 +288,20 @@ public final class AntiEntropy {
             return; // a later peer gets it from the log
         }
         keep(own);
+    }
+
+    /// The same, but only one peer gets it before [#endWithholding].
+    public void persistedFor(String peer, OwnFrame own) {
+        withheldAfter = Math.min(withheldAfter, persisted);
+        exempt = peer;
+        persisted(own);
+    }
+
+    /// @return whether any transaction was withheld
+    public boolean endWithholding() {
+        var wasWithheld = withheldAfter != Long.MAX_VALUE;
+        withheldAfter = Long.MAX_VALUE;
+        return wasWithheld;
     }
 
     /// A transaction of another origin was taken in. It is forwarded before it is delivered:
@@ -647,6 +666,9 @@ public final class AntiEntropy {
 
     private boolean hasMore(PeerFeed feed) {
         return feed.sent < feed.limit
+                && (feed.sent < withheldAfter
+                        || !feed.origin.equals(self)
+                        || feed.peer.id.name().equals(exempt))
                 && (feed.sent < available(feed.origin)
                         || tails.get(feed.origin, feed.sent + 1) != null);
     }

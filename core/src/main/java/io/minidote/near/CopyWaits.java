@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class CopyWaits {
     /// The latest write whose wait has expired.
     private @Nullable Dot overdue;
 
+    private Optional<String> fastest = Optional.empty();
     private boolean refuses;
     private long resignedAt;
     private long uncopied;
@@ -44,6 +46,12 @@ public final class CopyWaits {
 
     public boolean isEmpty() {
         return waits.isEmpty();
+    }
+
+    /// The follower that has last been the first to confirm a write. While it keeps that up, no
+    /// reply waits for the others. Empty during a hand-over, which needs all of them up to date.
+    public Optional<String> fastest() {
+        return fastest;
     }
 
     /// The replies that have left after a wait in vain.
@@ -62,7 +70,10 @@ public final class CopyWaits {
     }
 
     public void copied(String follower, VectorClock events) {
-        followers.computeIfPresent(follower, (_, before) -> before.join(events));
+        var has = followers.computeIfPresent(follower, (_, before) -> before.join(events));
+        if (has != null && !waits.isEmpty() && has.contains(waits.element().write())) {
+            fastest = Optional.of(follower);
+        }
         release();
     }
 
@@ -74,6 +85,7 @@ public final class CopyWaits {
         refuses &= !serves && now - resignedAt < REFUSAL;
         followers.keySet().retainAll(present.keySet());
         present.forEach((name, clock) -> followers.merge(name, clock, VectorClock::join));
+        fastest = fastest.filter(it -> serves && followers.containsKey(it));
         if (followers.isEmpty()) {
             overdue = null;
         }

@@ -17,6 +17,10 @@ public interface NearGroup {
         return NearRole.ALONE;
     }
 
+    default NearStatus status() {
+        return NearStatus.NONE;
+    }
+
     /// Whether the node may have a group, now or later.
     default boolean isPossible() {
         return false;

@@ -113,7 +113,13 @@ public sealed interface Input {
     record Notify(boolean wanted) implements Input {}
 
     /// Sets the pause between two pushes of own transactions to the peers. It begins with zero.
-    record Pace(Duration pause) implements Input {}
+    ///
+    /// @param exempt the peer that gets them without the pause
+    record Pace(Duration pause, Optional<String> exempt) implements Input {
+        public Pace(Duration pause) {
+            this(pause, Optional.empty());
+        }
+    }
 
     /// Whether the process is short of memory. Lagging peers are then served from the log, and
     /// fewer frames of peers wait for earlier ones.

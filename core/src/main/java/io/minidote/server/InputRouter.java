@@ -155,7 +155,7 @@ final class InputRouter {
             case Input.Watch watch -> clientRequests.await(watch);
             case Input.Unwatch(var watch) -> watches.remove(watch);
             case Input.Notify(var wanted) -> data.reportChanges(wanted);
-            case Input.Pace(var pause) -> pushPause.setLength(pause);
+            case Input.Pace(var pause, var exempt) -> pushPause.set(pause, exempt);
             case Input.ShortOfMemory(var isShort) -> {
                 resources.shortOfMemory(isShort);
                 exchange.feeds().saveMemory(isShort);

@@ -299,9 +299,16 @@ final class Steps {
                 || peerReports.isDue()
                 || awaitsReports()
                 || strongHandler.isUrgent()) {
+            if (exchange.feeds().endWithholding()) {
+                pushPause.pushed(time.steady());
+            }
             for (var own : data.takeSendable()) {
                 exchange.feeds().persisted(own);
                 pushPause.pushed(time.steady());
+            }
+        } else if (pushPause.exempt().isPresent()) {
+            for (var own : data.takeSendable()) {
+                exchange.feeds().persistedFor(pushPause.exempt().get(), own);
             }
         }
         exchange.pump();

@@ -65,6 +65,22 @@ class CopyWaitsTest {
     }
 
     @Test
+    void theFirstFollowerToConfirmIsTheFastestUntilAHandOver() {
+        step(true, "b", "c");
+        write(1);
+        assertThat(waits.fastest()).isEmpty();
+        waits.copied("c", upTo(1));
+        write(2);
+        waits.copied("b", upTo(1));
+        assertThat(waits.fastest()).contains("c");
+
+        waits.copied("b", upTo(2));
+        assertThat(waits.fastest()).contains("b");
+        step(false, "b", "c");
+        assertThat(waits.fastest()).isEmpty();
+    }
+
+    @Test
     void aCopyMayPrecedeItsWaitAndAnOlderGreeting() {
         step(true, "b");
         waits.copied("b", upTo(1));

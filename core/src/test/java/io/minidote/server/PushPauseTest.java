@@ -15,6 +15,7 @@ import io.minidote.server.exchange.PushPause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +59,25 @@ class PushPauseTest {
 
         cluster.pass(1);
         assertThat(pushes).containsExactly(2);
+        assertThat(cluster.machine("b").value(KEY)).isEqualTo(a.value(KEY));
+    }
+
+    @Test
+    void onlyTheExemptPeerGetsEachTransactionAtOnce() {
+        a.step(new Input.Pace(Duration.ofMillis(10), Optional.of("b")));
+        assign("second");
+        assign("third");
+        assertThat(pushes).containsExactly(1, 1);
+
+        a.step(new Input.Pace(Duration.ofMillis(10), Optional.of("another")));
+        assign("fourth");
+        cluster.pass(9);
+        assign("fifth");
+        assertThat(pushes).containsExactly(1, 1);
+        assertThat(a.replica.isIdle(Duration.ofMillis(1))).isFalse();
+
+        cluster.pass(1);
+        assertThat(pushes).containsExactly(1, 1, 2);
         assertThat(cluster.machine("b").value(KEY)).isEqualTo(a.value(KEY));
     }
 

@@ -95,6 +95,13 @@ public final class CuttableLink implements Link {
     }
 
     @Override
+    public boolean sendPromptly(String peer, Bytes message, Priority priority) {
+        return cut.contains(peer)
+                ? send(peer, message, priority)
+                : link.sendPromptly(peer, message, priority);
+    }
+
+    @Override
     public Map<String, Instant> certificateEnds() {
         return link.certificateEnds();
     }

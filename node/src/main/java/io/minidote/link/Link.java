@@ -35,6 +35,12 @@ public interface Link extends AutoCloseable {
         return send(peer, message, Priority.BULK);
     }
 
+    /// As [#send], for a message that a client waits for. If the connection is idle, the caller's
+    /// thread may write it: that is faster than waking another one.
+    default boolean sendPromptly(String peer, Bytes message, Priority priority) {
+        return send(peer, message, priority);
+    }
+
     LinkStatus status();
 
     /// The earliest end in each file of certificates in use, by its setting.

@@ -18,7 +18,6 @@ import io.minidote.link.MemoryNetwork;
 import io.minidote.link.tcp.JGroupsLink;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.near.NearGroup;
-import io.minidote.near.NearStatus;
 import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
@@ -292,11 +291,6 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public NearGroup near() {
         return failover.near;
-    }
-
-    /// The near hubs with which this node acts as one Redis.
-    public NearStatus nearStatus() {
-        return failover.near.status();
     }
 
     @Override

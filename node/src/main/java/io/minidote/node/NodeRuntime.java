@@ -239,7 +239,10 @@ final class NodeRuntime implements AutoCloseable {
         var view = view();
         if (link.isPresent() && !view.membership().members().isEmpty()) {
             var envelope = new Envelope(storage.replica(), view.membership().cluster(), message);
-            return link.get().send(peer, PeerCodec.write(envelope), Priority.of(message));
+            var bytes = PeerCodec.write(envelope);
+            return message instanceof PeerMessage.Near
+                    ? link.get().sendPromptly(peer, bytes, Priority.of(message))
+                    : link.get().send(peer, bytes, Priority.of(message));
         }
         return false;
     }

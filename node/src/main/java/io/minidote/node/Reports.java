@@ -61,7 +61,7 @@ final class Reports {
                 certificates(node),
                 runtime.link.map(here -> here.status()),
                 sites,
-                near(node.nearStatus(), sites),
+                near(node.near().status(), sites),
                 uplink(node, replica),
                 runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),

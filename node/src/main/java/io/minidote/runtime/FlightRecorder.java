@@ -82,7 +82,7 @@ final class FlightRecorder {
             case Input.Unwatch(var watch) -> Entry.of("unwatch", watch);
             case Input.Notify(var wanted) -> Entry.of("notify", wanted);
             case Input.Slept(var time) -> Entry.of("slept", time);
-            case Input.Pace(var pause) -> Entry.of("pace", pause);
+            case Input.Pace(var pause, _) -> Entry.of("pace", pause);
             case Input.ShortOfMemory(var isShort) -> Entry.of("short of memory", isShort);
             case Input.Acknowledge asked ->
                     Entry.of("acknowledge", asked.members(), "times", asked.clock());

@@ -14,7 +14,10 @@ import java.util.List;
 ///
 /// If all peers are distant, the updates of a steady stream are collected for an eighth of the
 /// round trip. The sender does that. The receiver does it only for updates that come one by one;
-/// others at most join the next turn of its own steady clients. Otherwise nothing waits.
+/// others at most join the next turn of its own steady clients.
+///
+/// The replies of a primary need only one follower. So the updates of a steady stream are collected
+/// for all other peers, which saves most of their syncs. Otherwise nothing waits.
 ///
 /// Times are those of [System#nanoTime].
 final class Pacing {
@@ -35,6 +38,8 @@ final class Pacing {
 
     private static final long LONGEST_SHARE_NANOS = Duration.ofMillis(10).toNanos();
 
+    private static final long PAUSE_OF_PRIMARY_NANOS = Duration.ofMillis(10).toNanos();
+
     private volatile long clientsExpectedUntil;
 
     /// Until then a few updates of peers need no turn of their own.
@@ -54,6 +59,9 @@ final class Pacing {
 
     /// Whether such a wait would have covered several turns of clients in the latest period.
     private boolean hasSteadyClients;
+
+    /// The same for the pause of a primary.
+    private boolean hasFrequentClients;
 
     /// Whether the updates of peers wait here.
     private boolean sharesTurns;
@@ -110,6 +118,13 @@ final class Pacing {
         return collectsUpdates() && now - urgentUntil >= 0 && !isAwaited(mails)
                 ? Math.max(pauseNanos, shareNanos)
                 : pauseNanos;
+    }
+
+    /// The same at a primary, for the peers whose copies no reply needs.
+    long pauseOfPrimaryNanos(long now, List<Mail> mails) {
+        return hasFrequentClients && now - urgentUntil >= 0 && !isAwaited(mails)
+                ? PAUSE_OF_PRIMARY_NANOS
+                : 0;
     }
 
     /// A client waits for messages, so the next ones must not wait for clients.
@@ -185,6 +200,7 @@ final class Pacing {
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
         hasSteadyClients = isSteady(turnsOfClients, period);
+        hasFrequentClients = turnsOfClients * PAUSE_OF_PRIMARY_NANOS >= 2 * period;
         var comeOneByOne = 2 * pushesOfPeers > transactionsOfPeers;
         sharesTurns = isSteady(transactionsOfPeers, period) && (comeOneByOne || hasSteadyClients);
         decidedAt = now;

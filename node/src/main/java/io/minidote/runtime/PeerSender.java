@@ -34,12 +34,24 @@ final class PeerSender {
     /// By the class of the message; messages with data, which may be large, share one entry.
     private final Map<Class<?>, Encoded> latest = new HashMap<>(); // never iterated
 
+    private String follower = "";
+
     PeerSender(Optional<Link> link) {
         repeats = link.map(RepeatWriter::new);
     }
 
+    /// Sets the follower for whose copies the replies of a primary wait.
+    void awaitCopiesOf(Optional<String> follower) {
+        this.follower = follower.orElse("");
+    }
+
     void send(String peer, Envelope envelope) {
-        if (repeats.isPresent()) {
+        if (repeats.isEmpty()) {
+            return;
+        }
+        if (peer.equals(follower) && kind(envelope.message()) == PeerMessage.class) {
+            repeats.get().sendPromptly(peer, envelope.message(), encode(envelope));
+        } else {
             repeats.get().send(peer, envelope.message(), encode(envelope));
         }
     }

@@ -63,6 +63,8 @@ final class Turns {
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
     private static final Duration DRAIN_TICK = Duration.ofMillis(20);
 
+    private static final Input.Pace NO_PAUSE = new Input.Pace(Duration.ZERO);
+
     private final Suspensions suspensions = new Suspensions(Suspensions::uptime);
     private final Lifecycle node;
     private final Pacing pacing;
@@ -89,8 +91,8 @@ final class Turns {
     /// The begin of the latest turn, by [System#nanoTime].
     private volatile long turnBegan = System.nanoTime();
 
-    /// The latest pause of [#pacing] that the replica has been told.
-    private long toldPause;
+    /// The latest decision of [#pacing] that the replica has been told.
+    private Input.Pace toldPace = NO_PAUSE;
 
     private List<String> toldConnecting = List.of();
 
@@ -134,7 +136,7 @@ final class Turns {
     void begin() throws IOException {
         node.archive.begin(node.incarnation(), node.writer.appendedBytes());
         sender.dropHeld();
-        toldPause = 0;
+        toldPace = NO_PAUSE;
         toldShort = false;
         toldConnecting = List.of();
         node.failover.perform(Action.Returning.READY, node::tell);
@@ -234,10 +236,12 @@ final class Turns {
         inputs.add(node.writer.roomInput(room));
         var usual = inputs.size();
         node.failover.addStall(began, inputs);
-        var pause = node.failover.near.awaitsCopies() ? 0 : pacing.pauseNanos(began, mails);
-        if (pause != toldPause) {
-            toldPause = pause;
-            inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
+        var follower = node.failover.near.fastestFollower();
+        sender.awaitCopiesOf(follower);
+        var pace = pace(began, mails, follower);
+        if (!pace.equals(toldPace)) {
+            toldPace = pace;
+            inputs.add(pace);
         }
         if (node.options.memory().needsRoom() != toldShort) {
             toldShort = !toldShort;
@@ -299,6 +303,15 @@ final class Turns {
         if (!life.hasEnded()) {
             node.writer.noteStability();
         }
+    }
+
+    /// @param follower the one for which the replies of a primary wait
+    private Input.Pace pace(long now, List<Mail> mails, Optional<String> follower) {
+        var pause =
+                follower.isPresent()
+                        ? pacing.pauseOfPrimaryNanos(now, mails)
+                        : node.failover.near.awaitsCopies() ? 0 : pacing.pauseNanos(now, mails);
+        return pause == 0 ? NO_PAUSE : new Input.Pace(Duration.ofNanos(pause), follower);
     }
 
     /// An edge must not report that it is offline after a reply that its uplink has caused.
@@ -647,7 +660,7 @@ final class Turns {
             LOG.warn("shutdown.timeout is nearly over: {} queued requests have not run", refused);
         }
         handOver();
-        perform(step(List.of(new Input.Pace(Duration.ZERO))));
+        perform(step(List.of(NO_PAUSE)));
         reloadIfEnded();
         var deadline = began.plus(node.options.drainTimeout());
         drain(

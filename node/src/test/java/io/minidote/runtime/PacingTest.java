@@ -61,6 +61,18 @@ class PacingTest {
     }
 
     @Test
+    void aPrimaryCollectsOnlyASteadyStreamForWhichNoClientWaits() {
+        turns(20 * MILLI, MILLI / 8, 1, UPDATES);
+        assertThat(pacing.pauseOfPrimaryNanos(now, List.of())).isZero();
+
+        turns(MILLI, MILLI / 8, 1, UPDATES);
+        assertThat(pacing.pauseOfPrimaryNanos(now, List.of())).isEqualTo(10 * MILLI);
+
+        pacing.hurry(now);
+        assertThat(pacing.pauseOfPrimaryNanos(now, List.of())).isZero();
+    }
+
+    @Test
     void busyReplicasSendEightTurnsTogether() {
         turns(MILLI / 4, MILLI / 8, 10, UPDATES);
         assertThat(pause()).isEqualTo(2 * MILLI);

@@ -81,7 +81,8 @@ class PortsTest {
     }
 
     private static boolean follows(ApplicationContext program) {
-        return program.getBean(Minidote.class).node().nearStatus().role() == NearRole.Kind.FOLLOWER;
+        return program.getBean(Minidote.class).node().near().status().role()
+                == NearRole.Kind.FOLLOWER;
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.minidote.server.exchange;
 import io.minidote.server.data.Contents;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /// The pause between two pushes of own transactions to the peers.
 ///
@@ -17,10 +18,17 @@ public final class PushPause {
     public static final int ENOUGH_BYTES = 32 << 10;
 
     private Duration length = Duration.ZERO;
+    private Optional<String> exempt = Optional.empty();
     private Instant latestPush = Instant.MIN;
 
-    public void setLength(Duration length) {
+    /// See [io.minidote.replica.Input.Pace].
+    public void set(Duration length, Optional<String> exempt) {
         this.length = length;
+        this.exempt = exempt;
+    }
+
+    public Optional<String> exempt() {
+        return exempt;
     }
 
     public boolean isOver(Instant now, Contents data) {

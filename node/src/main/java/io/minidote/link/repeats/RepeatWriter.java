@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 /// Hands messages to the link, as repeats where that is possible. The messages to a peer keep their
 /// order.
 ///
-/// One thread at a time calls [#send] and [#flush]. Any thread may call the other methods.
+/// One thread at a time sends and flushes. Any thread may call the other methods.
 public final class RepeatWriter {
 
     private final Link link;
@@ -52,6 +52,12 @@ public final class RepeatWriter {
             flush();
             link.send(peer, bytes, priority);
         }
+    }
+
+    /// Sends a whole message by [Link#sendPromptly].
+    public void sendPromptly(String peer, PeerMessage message, Bytes bytes) {
+        flush();
+        link.sendPromptly(peer, bytes, Priority.of(message));
     }
 
     /// Sends the repeats that wait for further messages.

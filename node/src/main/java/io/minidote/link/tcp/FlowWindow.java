@@ -116,6 +116,16 @@ final class FlowWindow {
         return received;
     }
 
+    /// The bytes that the peer may not have read.
+    synchronized long inFlight() {
+        return sent - received;
+    }
+
+    /// The bytes since the latest ping.
+    synchronized long unpinged() {
+        return sent - pinged;
+    }
+
     synchronized boolean hasRoom() {
         return sent - received < window;
     }

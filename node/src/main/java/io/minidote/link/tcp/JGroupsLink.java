@@ -227,6 +227,13 @@ public final class JGroupsLink implements Link {
     }
 
     @Override
+    public boolean sendPromptly(String to, Bytes message, Priority priority) {
+        options.checkLength(to, message);
+        var out = peers.find(to).filter(Peer::connected).map(peer -> peer.transmitter);
+        return out.isPresent() && out.get().writeIfIdle(message) || send(to, message, priority);
+    }
+
+    @Override
     public Map<String, Instant> certificateEnds() {
         return tls.map(Tls::certificateEnds).orElse(Map.of());
     }

@@ -121,6 +121,10 @@ final class Lanes {
         }
     }
 
+    boolean isEmpty() {
+        return begun.isEmpty() && queue.bytes() == 0;
+    }
+
     /// The number of begun messages that no later connection can continue.
     long endingWithConnection() {
         return begun.values().stream().filter(rest -> rest.number() == 0).count();

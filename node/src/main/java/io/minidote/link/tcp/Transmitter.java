@@ -1,9 +1,12 @@
 package io.minidote.link.tcp;
 
+import io.minidote.base.Bytes;
 import io.minidote.link.LineOptions;
 import io.minidote.link.LineStatus;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Writes to one connection, from its welcome to its end: takes the peer's messages as fast as the
@@ -11,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The link of an edge is *quiet*: it asks for receipts only after data, and not after reports or
 /// beats.
+///
+/// It belongs to the thread that has made it. While that waits, another may [#writeIfIdle].
 final class Transmitter implements AutoCloseable {
 
     private static final long SECOND = 1_000_000_000L;
@@ -48,6 +53,16 @@ final class Transmitter implements AutoCloseable {
     /// The length before each frame.
     private static final int PREFIX = 4;
 
+    /// The buffer of a socket takes this number of bytes without blocking, even if the peer is
+    /// gone. Linux has more than twice as much, with its overhead.
+    private static final int SURELY_BUFFERED = 16 << 10;
+
+    /// Messages that follow each other more closely are cheaper in a common frame.
+    private static final long IDLE_NANOS = 50_000;
+
+    /// Held by the thread that may write. The owner releases it only while it waits.
+    private final ReentrantLock writing = new ReentrantLock();
+
     private final SendingEnd line;
     private final Peer peer;
     private final LineOptions options;
@@ -59,6 +74,11 @@ final class Transmitter implements AutoCloseable {
 
     /// The time from which on the limited rate allows the next frame.
     private long freeAt = System.nanoTime();
+
+    /// The end of the latest write.
+    private long wroteAt = freeAt;
+
+    private boolean isClosed;
 
     /// Whether the latest ping asked for compression.
     private boolean hasAsked;
@@ -92,6 +112,7 @@ final class Transmitter implements AutoCloseable {
         takenData = peer.sendQueue.takenData();
         lanes = new Lanes(peer.sendQueue, peer.unconfirmed);
         line.answers().onReceipt(this::received);
+        writing.lock();
     }
 
     /// Whether the peer has ignored the request for its kept messages. It gets no data then.
@@ -125,7 +146,12 @@ final class Transmitter implements AutoCloseable {
         var frame = lanes.next(room, frameSize());
         if (frame.isEmpty()) {
             var longest = hasUnpinged ? Math.min(SECOND / 2, nanos) : nanos;
-            lanes.await(room, early > 0 ? Math.min(early, longest) : longest);
+            writing.unlock();
+            try {
+                lanes.await(room, early > 0 ? Math.min(early, longest) : longest);
+            } finally {
+                writing.lock();
+            }
             return false;
         }
         if (isQuiet) {
@@ -151,6 +177,47 @@ final class Transmitter implements AutoCloseable {
             default -> throw new IllegalStateException("no frame of messages: " + frame.get());
         }
         return true;
+    }
+
+    /// Writes a message on the caller's thread, if no other waits and the write can't block.
+    ///
+    /// @return false if the message has to be queued
+    boolean writeIfIdle(Bytes message) {
+        if (message.length() > SURELY_BUFFERED / 2
+                || writing.isHeldByCurrentThread()
+                || !writing.tryLock()) {
+            return false;
+        }
+        try {
+            if (!isIdle()) {
+                return false;
+            }
+            if (window.unpinged() >= SURELY_BUFFERED / 2) {
+                isReceiptDemanded = true; // the queued message wakes the owner
+                return false;
+            }
+            if (window.inFlight() + message.length() > SURELY_BUFFERED) {
+                return false;
+            }
+            send(new LinkFrame.Messages(List.of(message)), 1, message.length());
+        } catch (Exception _) {
+            line.abandon(); // the owner reports the loss
+            peer.sendQueue.nudge();
+        } finally {
+            writing.unlock();
+        }
+        return true;
+    }
+
+    /// Frames that are compressed, paced or counted for an edge are left to the owner.
+    private boolean isIdle() {
+        return hasResumed
+                && !isClosed
+                && !isQuiet
+                && !hasAsked
+                && !options.maxRate().isLimited()
+                && System.nanoTime() - wroteAt >= IDLE_NANOS
+                && lanes.isEmpty();
     }
 
     private void pingIfDue(long now) throws Exception {
@@ -242,6 +309,7 @@ final class Transmitter implements AutoCloseable {
             freeAt += unused + (PREFIX + wire.length) * SECOND / rate;
         }
         line.write(wire);
+        wroteAt = System.nanoTime();
         peer.plainBytes.addAndGet(PREFIX + plain.length);
         peer.wireBytes.addAndGet(PREFIX + wire.length);
     }
@@ -287,6 +355,8 @@ final class Transmitter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        isClosed = true;
+        writing.unlock();
         peer.lost.addAndGet(lanes.endingWithConnection());
         if (packer != null) {
             packer.close();

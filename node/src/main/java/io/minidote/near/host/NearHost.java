@@ -122,12 +122,19 @@ public final class NearHost implements NearGroup {
         }
     }
 
+    /// See [io.minidote.near.CopyWaits#fastest].
+    public Optional<String> fastestFollower() {
+        var here = member;
+        return here == null ? Optional.empty() : here.copies.fastest();
+    }
+
+    // --- for the doors
+
+    @Override
     public NearStatus status() {
         var here = member;
         return here == null ? NearStatus.NONE : here.status();
     }
-
-    // --- for the doors
 
     @Override
     public NearRole role(long now) {

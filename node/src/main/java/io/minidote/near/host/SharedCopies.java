@@ -4,6 +4,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.near.CopyWaits;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The [CopyWaits] for the threads that share them: the writer, those of the link, and that of the
@@ -12,6 +13,11 @@ final class SharedCopies {
 
     private final CopyWaits waits = new CopyWaits();
     private volatile boolean isActive;
+    private volatile Optional<String> fastest = Optional.empty();
+
+    Optional<String> fastest() {
+        return fastest;
+    }
 
     boolean isActive() {
         return isActive;
@@ -31,11 +37,13 @@ final class SharedCopies {
 
     synchronized void copied(String follower, VectorClock events) {
         waits.copied(follower, events);
+        fastest = waits.fastest();
     }
 
     synchronized void step(Map<String, VectorClock> followers, boolean serves, long now) {
         waits.step(followers, serves, now);
         isActive = waits.isActive();
+        fastest = waits.fastest();
     }
 
     synchronized void resign(long now) {

@@ -85,6 +85,48 @@ class JGroupsLinkTest extends DiscoveryContract {
     }
 
     @Test
+    void promptMessagesKeepTheirPlaceAmongQueuedOnes() throws Exception {
+        var atA = new Recorder();
+        var atB = new Recorder();
+        address("b");
+        var a = start("a", atA, "b");
+        start("b", atB, "a");
+        within(() -> assertThat(atA.hints()).containsExactly("+b"));
+        var random = new Random(7);
+        var messages = numbered(2_000);
+        for (var message : messages) {
+            LockSupport.parkNanos(random.nextInt(4) == 0 ? 100_000 : 0);
+            assertThat(
+                            random.nextInt(4) == 0
+                                    ? a.send("b", message)
+                                    : a.sendPromptly("b", message, Priority.BULK))
+                    .isTrue();
+        }
+        within(() -> assertThat(atB.received()).isEqualTo(messages));
+    }
+
+    /// The receiver of the peer blocks, so most bytes have to stay in the queue.
+    @Test
+    void promptMessagesDontFillTheSocketOfAPeerThatDoesNotRead() throws Exception {
+        var atA = new Recorder();
+        var frozen = new Recorder();
+        address("b");
+        var a = start("a", atA, "b");
+        start("b", frozen, "a");
+        within(() -> assertThat(atA.hints()).containsExactly("+b"));
+        assertThat(a.send("b", filled(1))).isTrue();
+        within(() -> assertThat(frozen.received()).hasSize(1));
+        var before = a.status().peers().get("b").sentBytes();
+        synchronized (frozen) {
+            for (var i = 0; i < 100; i++) {
+                LockSupport.parkNanos(100_000);
+                var _ = a.sendPromptly("b", filled(4 << 10), Priority.BULK);
+            }
+            assertThat(a.status().peers().get("b").sentBytes() - before).isLessThan(64 << 10);
+        }
+    }
+
+    @Test
     void aPeerIsConnectingDuringTheFirstAttemptAndWhileItIsHeard() throws Exception {
         var atB = new Recorder();
         Link b;

@@ -14,21 +14,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients of near hubs get the replies of one Redis, at whichever node they are.
-@Tag("slow")
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class NearRelayTest {
+abstract class NearRelays {
 
-    private static NearHubs hubs;
+    private final NearHubs hubs;
 
     /// Clients at the two followers, and at the primary.
     private InlineClient one;
@@ -36,16 +29,8 @@ class NearRelayTest {
     private InlineClient other;
     private InlineClient direct;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        hubs = NearHubs.serving(folder);
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        if (hubs != null) {
-            hubs.close();
-        }
+    NearRelays(NearHubs hubs) {
+        this.hubs = hubs;
     }
 
     @BeforeEach
@@ -56,12 +41,7 @@ class NearRelayTest {
         direct.check("FLUSHALL", "+OK");
     }
 
-    @AfterEach
-    void disconnect() throws IOException {
-        hubs.closeClients();
-    }
-
-    private static long updatesOf(int node) {
+    private long updatesOf(int node) {
         var replica = hubs.nodes.node(0, node);
         return replica.view().clock().get(replica.replica());
     }
@@ -158,6 +138,15 @@ class NearRelayTest {
     }
 
     @Test
+    void aCommandAboutTheNodeLeavesAnInteractiveTransactionOpen() throws IOException {
+        one.check("MINIDOTE.BEGIN; INCR a", "+OK; :1");
+        for (var command : List.of("SAVE", "SHUTDOWN", "MINIDOTE.ADMIN status")) {
+            assertThat(one.ask(command)).startsWith("-ERR").contains("end the transaction first");
+        }
+        one.check("MINIDOTE.COMMIT; SAVE; GET a", "+OK; +OK; 1");
+    }
+
+    @Test
     void repliesStayOffAcrossMoves() throws IOException {
         one.check("CLIENT REPLY SKIP; INCR a; INCR a", ":2");
         one.check("CLIENT REPLY SKIP; LASTSAVE; INCR a", ":3");
@@ -167,7 +156,7 @@ class NearRelayTest {
     @Test
     void aRequestIdCountsOnceAtAllNodes() throws IOException {
         for (var client : List.of(one, other, direct)) {
-            client.check("MINIDOTE.ONCE order-1 INCR a", ":1");
+            client.check("MINIDOTE.ONCE everywhere INCR a", ":1");
         }
     }
 
@@ -318,6 +307,18 @@ class NearRelayTest {
     }
 
     @Test
+    void aReturnedSessionWaitsUntilItsNodeHasItsWrites() throws Exception {
+        one.check("SET a old", "+OK");
+        try (var _ = hubs.occupyWriter(FOLLOWER)) {
+            one.check("SET a new", "+OK");
+            one.send("READONLY; LASTSAVE; GET a");
+            one.expect("+OK");
+            assertThat(one.next()).startsWith(":");
+        }
+        one.expect("new");
+    }
+
+    @Test
     void aFollowerThatRefusesWritesTakesItsClientsBack() throws IOException {
         var worker = hubs.client(FOLLOWER);
         worker.send("BLPOP jobs 0");
@@ -364,6 +365,34 @@ class NearRelayTest {
         one.check("FT.CREATE goods PREFIX 1 good: SCHEMA title TEXT", "+OK");
         other.check("HSET good:1 title shoes", ":1");
         one.check("FT.SEARCH goods shoes NOCONTENT; FT.DROPINDEX goods", "[:1, good:1]; +OK");
+    }
+
+    /// No follower can confirm it, so the wait reaches its limit.
+    @Test
+    void anEditOfAnIndexWaitsForItsCopy() throws Exception {
+        var primary = hubs.primary();
+        var before = hubs.status(primary).uncopied();
+        try (var _ = hubs.occupyWriter(FOLLOWER);
+                var _ = hubs.occupyWriter(hubs.otherFollower())) {
+            direct.check("FT.CREATE copied PREFIX 1 copied: SCHEMA title TEXT", "+OK");
+            eventually(() -> assertThat(hubs.status(primary).uncopied()).isGreaterThan(before));
+        }
+        direct.check("FT.DROPINDEX copied; WAIT 2 0", "+OK; :2");
+    }
+
+    @Test
+    void aFollowerListsAndDisconnectsItsRelayedClients() throws Exception {
+        one.check("CLIENT SETNAME ann; SET a 1", "+OK; +OK");
+        var id = one.ask("CLIENT ID").substring(1);
+        var clients = hubs.nodes.httpAddress(0, FOLLOWER) + "/v1/clients";
+        var list = HttpRequest.newBuilder(URI.create(clients + "?contains=ann"));
+        var disconnect = HttpRequest.newBuilder(URI.create(clients + "/" + id)).DELETE();
+        try (var http = HttpClient.newHttpClient()) {
+            assertThat(http.send(list.build(), HttpResponse.BodyHandlers.ofString()).body())
+                    .contains(one.address(), "\"relayed\":true");
+            var _ = http.send(disconnect.build(), HttpResponse.BodyHandlers.discarding());
+        }
+        one.expect("closed");
     }
 
     @Test

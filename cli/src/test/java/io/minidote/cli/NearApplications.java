@@ -6,30 +6,18 @@ import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Job queues and locks of others at three near hubs, without strong keys.
-@Tag("slow")
-class NearApplicationsTest {
+abstract class NearApplications {
 
-    private static NearHubs hubs;
+    private final NearHubs hubs;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        hubs = NearHubs.serving(folder);
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        if (hubs != null) {
-            hubs.close();
-        }
+    NearApplications(NearHubs hubs) {
+        this.hubs = hubs;
     }
 
     @ParameterizedTest
@@ -53,7 +41,7 @@ class NearApplicationsTest {
         atAllNodes("contested-locks.js");
     }
 
-    private static void atAllNodes(String script, String... arguments) throws Exception {
+    private void atAllNodes(String script, String... arguments) throws Exception {
         Program.NPM.require();
         NpmTest.install();
         Child.of("node", "src/test/npm/" + script)

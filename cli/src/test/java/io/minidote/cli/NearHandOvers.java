@@ -8,43 +8,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The sessions of a follower continue when the primary changes.
-@Tag("slow")
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class NearHandOverTest {
+abstract class NearHandOvers {
 
     private static final Path CONVERSATIONS = Path.of("../doors/src/test/conversations/redis");
 
-    private static NearHubs hubs;
+    private static final String REQUEST = "[a-z]*> .*";
+
+    private final NearHubs hubs;
 
     private InlineClient one;
     private InlineClient other;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        hubs = NearHubs.serving(folder);
-        hubs.client(FOLLOWER)
-                .check("CONFIG SET proto-max-bulk-len 8mb", "+OK"); // as at a bare door
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        if (hubs != null) {
-            hubs.close();
-        }
+    NearHandOvers(NearHubs hubs) {
+        this.hubs = hubs;
     }
 
     @BeforeEach
@@ -54,16 +40,11 @@ class NearHandOverTest {
         other.check("FLUSHALL", "+OK");
     }
 
-    @AfterEach
-    void disconnect() throws IOException {
-        hubs.closeClients();
-    }
-
-    /// The conversations that show nothing that differs between nodes, such as clocks, cursors and
-    /// the ids of stream entries.
+    /// The conversations that show nothing that differs between nodes, such as clocks.
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "client",
                 "field-lifetimes",
                 "functions",
                 "hashes",
@@ -74,49 +55,79 @@ class NearHandOverTest {
                 "lists",
                 "once",
                 "places",
+                "scans",
                 "scripts",
                 "sets",
                 "sorted-sets",
                 "sorting",
                 "strings",
-                "transactions"
+                "transactions",
+                "users"
             })
     void commandsAreAnsweredAsByALoneNode(String name) throws Exception {
         var lines = Files.readAllLines(CONVERSATIONS.resolve(name + ".txt"));
-        hubs.handOverDuring(() -> {
-            try {
-                replay(name, lines);
-            } finally {
-                endCalm();
-            }
-            return null;
-        });
+        var answered = new ArrayList<String>();
+        hubs.handOverDuring(() -> answered.addAll(replay(lines, FOLLOWER)));
+        assertThat(comparable(answered)).containsExactlyElementsOf(comparable(lines));
     }
 
+    /// A generated id of an entry has the tag of its node, so the primary stays.
+    @ParameterizedTest
+    @ValueSource(strings = {"streams", "stream-references"})
+    void commandsOnStreamsAreAnsweredAsAtThePrimary(String name) throws IOException {
+        var lines = Files.readAllLines(CONVERSATIONS.resolve(name + ".txt"));
+        var direct = replay(lines, hubs.primary());
+        other.check("FLUSHALL", "+OK");
+        assertThat(comparable(replay(lines, FOLLOWER)))
+                .containsExactlyElementsOf(comparable(direct));
+    }
+
+    /// Returns the requests, each followed by its reply.
+    ///
     /// A hand-over ends watches and interactive transactions, and other nodes keep their scripts
-    /// after a flush. So the primary stays from such a command to the end of its paragraph.
-    private static void replay(String name, List<String> lines) throws IOException {
+    /// after a flush. So the primary stays from such a command to the end of its paragraph. It
+    /// stays to the very end once the operator would need a password.
+    private List<String> replay(List<String> lines, int node) throws IOException {
         var clients = new HashMap<String, InlineClient>();
-        for (var i = 0; i < lines.size(); i++) {
-            if (lines.get(i).isEmpty()) {
-                endCalm();
-            } else if (lines.get(i).matches("[a-z]*> .*")) {
-                var said = lines.get(i).split("> ", 2);
-                if (said[1].matches("(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH).*")) {
-                    hubs.calm.lock();
+        var happened = new ArrayList<String>();
+        var needsPassword = false;
+        try {
+            for (var line : lines) {
+                if (line.isEmpty() && !needsPassword) {
+                    endCalm();
+                } else if (line.matches(REQUEST)) {
+                    var said = line.split("> ", 2);
+                    needsPassword |= said[1].startsWith("ACL SETUSER default >");
+                    if (needsPassword || said[1].matches("(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH).*")) {
+                        hubs.calm.lock();
+                    }
+                    if (!clients.containsKey(said[0])) {
+                        clients.put(said[0], hubs.client(node));
+                    }
+                    clients.get(said[0]).raw(said[1] + "\r\n");
+                    happened.addAll(List.of(line, clients.get(said[0]).reply()));
                 }
-                if (!clients.containsKey(said[0])) {
-                    clients.put(said[0], hubs.client(FOLLOWER));
-                }
-                clients.get(said[0]).raw(said[1] + "\r\n");
-                assertThat(withoutTime(said[1], withoutServer(clients.get(said[0]).reply())))
-                        .as("%s.txt:%d %s", name, i + 1, lines.get(i))
-                        .isEqualTo(withoutTime(said[1], withoutServer(lines.get(i + 1))));
             }
+        } finally {
+            endCalm();
         }
+        return happened;
     }
 
-    private static void endCalm() {
+    /// Each request with its reply, without the parts that may differ.
+    private static List<String> comparable(List<String> lines) {
+        return IntStream.range(0, lines.size())
+                .filter(i -> lines.get(i).matches(REQUEST))
+                .filter(i ->
+                        !lines.get(i).equals("> SCAN 0 COUNT 1")) // it counts deleted keys, too
+                .mapToObj(i ->
+                        lines.get(i)
+                                + " → "
+                                + withoutTime(lines.get(i), withoutServer(lines.get(i + 1))))
+                .toList();
+    }
+
+    private void endCalm() {
         for (var holds = hubs.calm.getHoldCount(); holds > 0; holds--) {
             hubs.calm.unlock();
         }
@@ -124,15 +135,17 @@ class NearHandOverTest {
 
     /// Seconds pass during hand-overs.
     private static String withoutTime(String request, String reply) {
-        return request.matches("(TTL|OBJECT IDLETIME) .*")
+        return request.matches("[a-z]*> (TTL|OBJECT IDLETIME) .*")
                 ? reply.replaceFirst("^:\\d+$", "seconds")
                 : reply;
     }
 
     /// HELLO and MODULE LIST show the id of the client, and the modules of the server. The one
-    /// WAIT, which precedes a faulty HELLO, counts the other nodes.
+    /// WAIT, which precedes a faulty HELLO, counts the other nodes. A server has the category
+    /// `search`, which a bare door lacks.
     private static String withoutServer(String reply) {
         return reply.replaceFirst("(\"id\", :\\d+, \"mode\"|\"ReJSON\", \"ver\").*", "")
+                .replace("\"scripting\", \"search\"", "\"scripting\"")
                 .replaceFirst(":[0-2](?=, -ERR Syntax error in HELLO)", ":0");
     }
 

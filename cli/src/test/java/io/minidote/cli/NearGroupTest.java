@@ -1,0 +1,112 @@
+package io.minidote.cli;
+
+import static io.minidote.cli.NearHubs.FOLLOWER;
+import static io.minidote.cli.ShardsInTest.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestClassOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// All tests that need three near hubs with the usual settings, and stop none. They share one
+/// group.
+@Tag("slow")
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestClassOrder(ClassOrderer.OrderAnnotation.class)
+class NearGroupTest {
+
+    private static NearHubs hubs;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        hubs = NearHubs.serving(folder);
+        hubs.client(FOLLOWER)
+                .check("CONFIG SET proto-max-bulk-len 8mb", "+OK"); // as at a bare door
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (hubs != null) {
+            hubs.close();
+        }
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        hubs.closeClients();
+    }
+
+    @Nested
+    class Relays extends NearRelays {
+        Relays() {
+            super(hubs);
+        }
+    }
+
+    @Nested
+    class HandOvers extends NearHandOvers {
+        HandOvers() {
+            super(hubs);
+        }
+    }
+
+    /// They leave users behind, which the conversation on users would show.
+    @Nested
+    @Order(Integer.MAX_VALUE)
+    class Applications extends NearApplications {
+        Applications() {
+            super(hubs);
+        }
+    }
+
+    @Test
+    void cutsCloseNoConnection() throws Exception {
+        var primary = hubs.primary();
+        var middle = hubs.otherFollower();
+        var far = NearHubs.FOLLOWER;
+        var operator = hubs.client(far);
+        var here = hubs.client(primary);
+        var there = hubs.client(far);
+        there.check("INCR cuts", ":1");
+
+        assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(primary)))
+                .contains("cut off");
+        there.check("INCR cuts", ":2");
+        here.check("INCR cuts", ":3");
+        assertThat(hubs.primary()).isEqualTo(primary);
+        assertThat(hubs.status(far).via()).contains(NearHubs.name(middle));
+
+        there.check("INCR cuts", ":4");
+        assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(middle))).contains("cut off");
+        there.check("INCR cuts", ":5");
+        here.check("INCR cuts", ":5");
+
+        assertThat(operator.ask("MINIDOTE.ADMIN heal all")).doesNotStartWith("-");
+        assertThat(hubs.primary()).isEqualTo(primary);
+        here.check("INCR cuts", ":7");
+        there.check("INCR cuts", ":8");
+    }
+
+    @Test
+    void aPrimaryWhoseWriterStaysBusyYields() throws Exception {
+        var busy = hubs.primary();
+        var other = hubs.otherFollower();
+        hubs.client(FOLLOWER).check("INCR busy", ":1");
+        try (var _ = hubs.occupyWriter(busy)) {
+            eventually(() ->
+                    assertThat(hubs.status(FOLLOWER).primary()).contains(NearHubs.name(other)));
+            hubs.client(FOLLOWER).check("INCR busy", ":2");
+        }
+        assertThat(hubs.primary()).isEqualTo(other);
+    }
+}
