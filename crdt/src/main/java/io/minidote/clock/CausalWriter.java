@@ -25,7 +25,11 @@ public final class CausalWriter extends ByteWriter {
 
     /// Writes replicas as numbers alone, for a reader that is given the same ones.
     public CausalWriter(ReplicaNumbers known) {
-        super(128);
+        this(known, 128);
+    }
+
+    public CausalWriter(ReplicaNumbers known, int capacity) {
+        super(capacity);
         numbers = known;
         areKnown = true;
     }

@@ -13,6 +13,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.sequence.GappedRuns;
 import io.minidote.crdt.sequence.Hook;
 import io.minidote.crdt.sequence.JoinedChanges;
 import io.minidote.crdt.sequence.Moving;
@@ -26,7 +27,6 @@ import io.minidote.crdt.sequence.Run.Value;
 import io.minidote.crdt.sequence.Runs;
 import io.minidote.crdt.sequence.Runs.Place;
 import io.minidote.crdt.sequence.SequenceMerge;
-import io.minidote.crdt.sequence.SequenceTree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -39,7 +39,7 @@ import java.util.stream.LongStream;
 /// A list of byte strings, or a text of characters, for concurrent editing.
 ///
 /// An element stays between its neighbours. Concurrent inserts at the same place are not
-/// interleaved: see [SequenceTree]. Of several concurrent moves of an element the newest wins
+/// interleaved: see `SequenceTree`. Of several concurrent moves of an element the newest wins
 /// ([Moving]), and so does the newest of several assignments. A remove takes out the elements that
 /// it names, even if they are set or moved concurrently.
 ///
@@ -48,7 +48,7 @@ import java.util.stream.LongStream;
 /// it was set. Elements that were typed or pasted together share a [Run].
 public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequence.Effect> {
 
-    public static final Sequence EMPTY = new Sequence(Runs.NONE);
+    public static final Sequence EMPTY = new Sequence(GappedRuns.NONE);
 
     public static final DataType<Sequence, Operation, Effect> TYPE = new SequenceType();
 
@@ -159,66 +159,72 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     /// A delete is sent as ranges if its stretches have more runs than this on average.
     private static final int FEW_RUNS = 4;
 
-    private final Runs runs;
+    private final GappedRuns content;
 
-    private Sequence(Runs runs) {
-        this.runs = runs;
+    private Sequence(GappedRuns content) {
+        this.content = content;
     }
 
     static Sequence of(Runs runs) {
-        return runs.size() == 0 ? EMPTY : new Sequence(runs);
+        return of(GappedRuns.of(runs));
     }
 
+    private static Sequence of(GappedRuns content) {
+        return content.isEmpty() ? EMPTY : new Sequence(content);
+    }
+
+    /// See [GappedRuns#closed].
     Runs runs() {
-        return runs;
+        return content.closed();
+    }
+
+    /// Whether each tree is one leaf.
+    boolean isSmall() {
+        return content.isSmall();
     }
 
     public long size() {
-        return runs.elements().size;
+        return content.size();
     }
 
     /// The element at an index; empty if there is none.
     public Optional<Bytes> get(long index) {
-        return index < 0 || index >= size()
-                ? Optional.empty()
-                : Optional.of(runs.elements().get(index));
+        return index < 0 || index >= size() ? Optional.empty() : Optional.of(content.get(index));
     }
 
     /// The elements from index `from` up to, not including, index `to`. Neither may exceed the
     /// size.
     public List<Bytes> slice(long from, long to) {
         if (to - from <= 1) {
-            return from >= to ? List.of() : List.of(runs.elements().get(from));
+            return from >= to ? List.of() : List.of(content.get(from));
         }
-        var elements = new Bytes[Math.toIntExact(to - from)];
-        var view = runs.elements().view(from, elements.length);
-        for (var i = 0; i < elements.length; i++) {
-            elements[i] = view.get(i);
-        }
-        return Collections.unmodifiableList(Arrays.asList(elements));
+        return Collections.unmodifiableList(
+                Arrays.asList(content.slice(from, Math.toIntExact(to - from))));
     }
 
     /// The first index of an element in the same range as that of [#slice], or -1.
     public long indexOf(Bytes element, long from, long to) {
-        return runs.elements().indexOf(element, from, to, false);
+        return content.elements().indexOf(element, from, to, false);
     }
 
     /// The last such index, or -1.
     public long lastIndexOf(Bytes element, long from, long to) {
-        return runs.elements().indexOf(element, from, to, true);
+        return content.elements().indexOf(element, from, to, true);
     }
 
     /// Visits the indexes of the elements that an insert, a delete, a set or a move from named
     /// places concerns, as far as they exist.
     public void indexesOf(Effect effect, Dot dot, LongConsumer action) {
+        var runs = runs();
         switch (effect) {
             case Effect.Insert(_, var elements) ->
                     indexesOf(
+                            runs,
                             new Names(Position.of(dot, 0), elements.size() == 1, elements.size()),
                             action);
-            case Effect.Delete(var names) -> names.forEach(each -> indexesOf(each, action));
+            case Effect.Delete(var names) -> names.forEach(each -> indexesOf(runs, each, action));
             case Effect.MoveFrom(var move, _) ->
-                    move.names().forEach(each -> indexesOf(each, action));
+                    move.names().forEach(each -> indexesOf(runs, each, action));
             case Effect.Set(var name, _) ->
                     Optional.ofNullable(runs.showing(name))
                             .map(Place::shownBefore)
@@ -227,7 +233,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         }
     }
 
-    private void indexesOf(Names names, LongConsumer action) {
+    private static void indexesOf(Runs runs, Names names, LongConsumer action) {
         for (var place : runs.showing(names)) {
             var stretch = place.run().stretch(names);
             var first = place.before() + place.run().indexOf(stretch.first());
@@ -238,6 +244,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     /// Visits indexes in a range whose elements a later state lacks. It omits runs that are partly
     /// left, and the whole range if that is longer than the later state or not here.
     public void indexesRemoved(Range range, Sequence later, LongConsumer action) {
+        var runs = runs();
         var first = runs.find(range.first());
         var last = runs.find(range.last());
         if (first == null
@@ -246,9 +253,10 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             return;
         }
         var to = last.at(last.index() + 1).shownBefore();
+        var left = later.runs();
         for (var next = first.shownBefore(); next < to; ) {
-            var names = names(next, to);
-            if (later.runs.holding(names).stream().allMatch(place -> place.run().shown() == 0)) {
+            var names = content.names(next, to);
+            if (left.holding(names).stream().allMatch(place -> place.run().shown() == 0)) {
                 LongStream.range(next, next + names.count()).forEach(action);
             }
             next += names.count();
@@ -258,7 +266,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     /// All elements joined; for characters this is their text.
     public Bytes text() {
         var out = new ByteWriter();
-        runs.elements().writeJoined(out);
+        content.elements().writeJoined(out);
         return out.toBytes();
     }
 
@@ -275,7 +283,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                 var at = index < 0 ? size() + 1 + index : index;
                 yield at < 0 || at > size()
                         ? refused("insert", index, size() + 1)
-                        : Prepared.as(new Effect.Insert(SequenceTree.hook(runs, at), elements));
+                        : Prepared.as(new Effect.Insert(content.hook(at), elements));
             }
             case Operation.Delete delete -> without(List.of(delete), hasRanges);
             case Operation.DeleteEach(var stretches) -> without(stretches, hasRanges);
@@ -284,7 +292,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                 if (at < 0 || at >= size()) {
                     yield refused("set", index, size());
                 }
-                var place = runs.showing(at);
+                var place = content.showing(at);
                 yield Prepared.as(new Effect.Set(place.run().names().at(place.index()), element));
             }
             case Operation.Move(var index, var count, var to) -> {
@@ -318,20 +326,17 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         var names = new ArrayList<Names>();
         var moved = new ArrayList<Run>();
         for (var next = from; next < to; next += names.getLast().count()) {
-            names.add(names(next, to));
-            moved.add(runs.showing(next).run());
+            names.add(content.names(next, to));
+            moved.add(content.showing(next).run());
         }
         return Prepared.as(
-                new Effect.Move(
-                        SequenceTree.hook(runs, at),
-                        Names.joined(names),
-                        Moving.latest(moved, self)));
+                new Effect.Move(content.hook(at), Names.joined(names), Moving.latest(moved, self)));
     }
 
     @Override
     public Effect underRules(Effect effect, Stamp stamp, int level) {
         return effect instanceof Effect.Move move && Capability.PLACED_MOVES.isIn(level)
-                ? new Effect.MoveFrom(move, Moving.places(runs, move.names()))
+                ? new Effect.MoveFrom(move, Moving.places(runs(), move.names()))
                 : effect;
     }
 
@@ -343,13 +348,6 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return count <= 0 ? 0 : from > size() - count ? size() : from + count;
     }
 
-    /// The names of the elements from index `from` up to `to`, or to the end of the first run.
-    private Names names(long from, long to) {
-        var place = runs.showing(from);
-        var end = (int) Math.min(place.run().size(), place.index() + to - from);
-        return place.run().names().slice(place.index(), end);
-    }
-
     private Prepared<Effect> without(List<Operation.Delete> stretches, boolean hasRanges) {
         var names = new ArrayList<Names>(1);
         for (var stretch : stretches) {
@@ -359,7 +357,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                 if (hasRanges && names.size() / FEW_RUNS >= stretches.size()) {
                     return Prepared.as(new Effect.DeleteRanges(ranges(stretches)));
                 }
-                names.add(names(next, to));
+                names.add(content.names(next, to));
             }
         }
         return switch (names.size()) {
@@ -382,7 +380,9 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             var to = end(fromStart(stretch.index()), stretch.count());
             if (from < to) {
                 ranges.add(
-                        new Range(runs.showing(from).position(), runs.showing(to - 1).position()));
+                        new Range(
+                                content.showing(from).position(),
+                                content.showing(to - 1).position()));
                 done = to;
             }
         }
@@ -396,31 +396,33 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Sequence applyStable(Effect effect, Stamp stamp, VectorClock stable) {
-        return of(apply(effect, stamp, runs.isStable()).stabilize(stable));
+        return of(apply(effect, stamp, content.isStable()).stabilize(stable));
     }
 
     /// @param isStable whether hooks and removed elements may be left out, as they are stable at
     ///   once
-    private Runs apply(Effect effect, Stamp stamp, boolean isStable) {
+    private GappedRuns apply(Effect effect, Stamp stamp, boolean isStable) {
         var removal = isStable ? Kind.STABLE : Kind.VISIBLE;
         return switch (effect) {
             case Effect.Insert(var hook, var elements) -> {
                 var brought =
                         brought(isStable ? Optional.empty() : Optional.of(hook), elements, stamp);
-                yield SequenceTree.insert(runs, hook, List.of(brought), stamp).compacted();
+                yield content.with(hook, brought.first(), List.of(brought), stamp);
             }
-            case Effect.Delete(var names) -> runs.without(names, isStable ? null : stamp.dot());
-            case Effect.Set(var name, var element) -> set(name, element, stamp);
+            case Effect.Delete(var names) ->
+                    isStable
+                            ? GappedRuns.of(runs().without(names, null))
+                            : content.without(names, stamp.dot()).bounded();
+            case Effect.Set(var name, var element) -> GappedRuns.of(set(name, element, stamp));
             case Effect.Move(var hook, var names, var after) ->
-                    Moving.move(runs, hook, names, after, stamp);
+                    GappedRuns.of(Moving.move(runs(), hook, names, after, stamp));
             case Effect.MoveFrom(var move, var places) ->
-                    Moving.moveFrom(runs, move.hook(), places, move.after(), stamp);
-            case Effect.Reset() ->
-                    new RangeRemoval(runs, null, null, stamp, isStable ? removal : Kind.RESET)
-                            .apply();
-            case Effect.Clear() -> new RangeRemoval(runs, null, null, stamp, removal).apply();
+                    GappedRuns.of(
+                            Moving.moveFrom(runs(), move.hook(), places, move.after(), stamp));
+            case Effect.Reset() -> withoutAll(stamp, isStable ? removal : Kind.RESET);
+            case Effect.Clear() -> withoutAll(stamp, removal);
             case Effect.DeleteRanges(var ranges) -> {
-                var left = runs;
+                var left = runs();
                 for (var range : ranges) {
                     var last = left.find(range.last());
                     var first = left.find(range.first());
@@ -428,9 +430,13 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
                         left = new RangeRemoval(left, first, last, stamp, removal).apply();
                     }
                 }
-                yield left;
+                yield GappedRuns.of(left);
             }
         };
+    }
+
+    private GappedRuns withoutAll(Stamp stamp, Kind kind) {
+        return GappedRuns.of(new RangeRemoval(runs(), null, null, stamp, kind).apply());
     }
 
     private static Run brought(Optional<Hook> hook, Elements elements, Stamp stamp) {
@@ -444,7 +450,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     /// Applies effects of one transaction in their order, faster than one by one.
     public Sequence applyAll(List<Effect> effects, List<Stamp> stamps) {
-        var changes = new JoinedChanges(runs);
+        var changes = new JoinedChanges(content);
         for (var i = 0; i < effects.size(); i++) {
             var effect = effects.get(i);
             var stamp = stamps.get(i);
@@ -453,13 +459,14 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             } else if (effect instanceof Effect.Delete(var names)) {
                 changes.delete(names, stamp.dot());
             } else {
-                changes = new JoinedChanges(of(changes.result()).apply(effect, stamp).runs);
+                changes = new JoinedChanges(of(changes.result()).apply(effect, stamp).content);
             }
         }
         return of(changes.result());
     }
 
     private Runs set(Position name, Bytes element, Stamp stamp) {
+        var runs = runs();
         var place = runs.showing(name);
         if (place == null) {
             return runs;
@@ -486,7 +493,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Sequence merge(VectorClock mine, Sequence other, VectorClock theirs, LongConsumer room) {
-        return of(new SequenceMerge(runs, mine, other.runs, theirs).merged(room));
+        return of(new SequenceMerge(runs(), mine, other.runs(), theirs).merged(room));
     }
 
     @Override
@@ -501,7 +508,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     /// All elements, each of which is copied when it is read. The list serves one thread.
     public List<Bytes> view() {
-        return runs.elements().view(0, Math.toIntExact(size()));
+        return content.elements().view(0, Math.toIntExact(size()));
     }
 
     @Override
@@ -516,43 +523,46 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Sequence stabilize(VectorClock stable) {
-        var left = runs.stabilize(stable);
-        return left == runs ? this : of(left);
+        var left = content.stabilize(stable);
+        return left == content ? this : of(left);
     }
 
     @Override
     public Sequence packed() {
-        var packed = runs.packed();
-        return packed == runs ? this : of(packed);
+        var packed = content.packed();
+        return packed == content ? this : of(packed);
     }
 
     @Override
     public DotSet awaitsStability() {
-        return runs.awaitsStability();
+        return content.awaitsStability();
     }
 
     @Override
     public boolean isUnstable() {
-        return !runs.isStable();
+        return !content.isStable();
     }
 
     @Override
     public long weight() {
-        return Weighed.object(4) + runs.weight();
+        return Weighed.object(4) + content.weight();
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Sequence that && runs.equals(that.runs);
+        return this == other
+                || other instanceof Sequence that
+                        && size() == that.size()
+                        && runs().equals(that.runs());
     }
 
     @Override
     public int hashCode() {
-        return runs.hashCode();
+        return runs().hashCode();
     }
 
     @Override
     public String toString() {
-        return runs.toString();
+        return runs().toString();
     }
 }

@@ -334,7 +334,7 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
 
     @Override
     public int longestKept(Sequence state) {
-        return state.runs().isSmall() && state.weight() <= LONGEST_KEPT ? LONGEST_KEPT : 0;
+        return state.isSmall() && state.weight() <= LONGEST_KEPT ? LONGEST_KEPT : 0;
     }
 
     @Override

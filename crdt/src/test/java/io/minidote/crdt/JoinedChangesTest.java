@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three replicas push and pop in long transactions. Each applies those of the others together, and
-/// has a twin that applies their effects one by one.
+/// has a twin that writes each effect into its trees at once.
 class JoinedChangesTest {
 
     private record Sent(List<Effect> effects, List<Stamp> stamps) {}
@@ -33,6 +33,17 @@ class JoinedChangesTest {
 
         Replica(String name) {
             id = new ReplicaId(name, 1);
+        }
+
+        void applyToTwin(Effect effect, Stamp stamp) {
+            twin = Sequence.of(twin.apply(effect, stamp).runs());
+        }
+
+        void compare(Dot latest) {
+            assertThat(state.equals(twin)).as("equal after %s", latest).isTrue();
+            assertThat(state.value().equals(twin.value())).as("value after %s", latest).isTrue();
+            assertThat(state.view().equals(twin.value())).as("view after %s", latest).isTrue();
+            assertThat(state.isUnstable()).isEqualTo(twin.isUnstable());
         }
     }
 
@@ -56,16 +67,39 @@ class JoinedChangesTest {
                 .allMatch(it -> it.state.value().equals(replicas.getFirst().twin.value()));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, -1})
+    void pushesLeaveFullLeavesHoweverOftenTheyBecomeStable(int end) {
+        var together = pushed(end, 23).weight();
+
+        assertThat(together).isLessThan(pushed(end, 1).weight() * 103 / 100);
+    }
+
+    private Sequence pushed(int end, int together) {
+        var id = replicas.getFirst().id;
+        var list = Sequence.EMPTY;
+        var clock = VectorClock.EMPTY;
+        for (var i = 1; i <= 23 * 100; i++) {
+            var push = Operation.Insert.elements(end, List.of(Bytes.of("element " + i)));
+            var effect = ((Prepared.Effect<Effect>) list.prepare(push, id)).effect();
+            var dot = new Dot(id, 2L * i);
+            list = list.apply(effect, new Stamp(dot, dot, clock, new HybridTime(i)));
+            clock = clock.with(id, dot.counter());
+            list = i % together == 0 ? list.stabilize(clock) : list;
+        }
+        return list;
+    }
+
     private void deliver(Replica replica, VectorClock upTo) {
         for (var one : sent) {
             var last = one.stamps().getLast().dot();
             if (upTo.contains(last) && !replica.clock.contains(last)) {
                 replica.state = replica.state.applyAll(one.effects(), one.stamps());
                 for (var i = 0; i < one.effects().size(); i++) {
-                    replica.twin = replica.twin.apply(one.effects().get(i), one.stamps().get(i));
+                    replica.applyToTwin(one.effects().get(i), one.stamps().get(i));
                 }
                 replica.clock = replica.clock.with(last);
-                assertThat(replica.state.equals(replica.twin)).as("equal after %s", last).isTrue();
+                replica.compare(last);
             }
         }
     }
@@ -75,6 +109,7 @@ class JoinedChangesTest {
         var stable = VectorClock.meet(replicas.stream().map(each -> each.clock).toList());
         replica.state = replica.state.stabilize(stable);
         replica.twin = replica.twin.stabilize(stable);
+        assertThat(replica.state.equals(replica.twin)).as("equal at %s", stable).isTrue();
     }
 
     private void work(Replica replica, Random random, boolean moves) {
@@ -88,6 +123,10 @@ class JoinedChangesTest {
             var operation = operation(kind, replica.state.size(), random);
             if (replica.state.prepare(operation, replica.id, Capability.NEWEST_LEVEL)
                     instanceof Prepared.Effect<Effect>(var effect)) {
+                if (effect instanceof Effect.Insert) {
+                    assertThat(replica.twin.prepare(operation, replica.id))
+                            .isEqualTo(Prepared.as(effect));
+                }
                 var dot = new Dot(replica.id, replica.clock.get(replica.id) + 1);
                 var stamp =
                         new Stamp(
@@ -96,7 +135,7 @@ class JoinedChangesTest {
                                 replica.clock,
                                 new HybridTime(sent.size() * 1000L + dot.counter()));
                 replica.state = replica.state.apply(effect, stamp);
-                replica.twin = replica.twin.apply(effect, stamp);
+                replica.applyToTwin(effect, stamp);
                 replica.clock = replica.clock.with(dot);
                 one.effects().add(effect);
                 one.stamps().add(stamp);
@@ -104,12 +143,14 @@ class JoinedChangesTest {
         }
         if (!one.effects().isEmpty()) {
             sent.add(one);
+            replica.compare(one.stamps().getLast().dot());
         }
     }
 
     private static Operation operation(int kind, long size, Random random) {
         var count = random.nextInt(6) == 0 ? 3 : 1;
-        var elements = Collections.nCopies(count, Bytes.of(random.nextInt(1000)));
+        var elements =
+                Collections.nCopies(count, Bytes.of("element number " + random.nextInt(1000)));
         var at = random.nextLong(size + 1);
         return switch (kind) {
             case 0 -> Operation.Insert.elements(0, elements);

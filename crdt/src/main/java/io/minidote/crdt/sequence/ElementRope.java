@@ -119,11 +119,37 @@ public final class ElementRope extends Rope<ElementRope> {
                 || added.size() <= MOST_BYTES && kept + Cells.length(added) <= MOST_BYTES) {
             return spliceCells(from, to, Cells.of(added), added.size());
         }
+        var fitting =
+                from == to && (from == 0 || from == size) ? countFitting(added, from == 0) : 0;
+        if (fitting > 0) { // so that inserts at an end leave full leaves behind
+            var border = from == 0 ? added.size() - fitting : fitting;
+            var head = added.subList(0, border);
+            var tail = added.subList(border, added.size());
+            var full =
+                    Objects.requireNonNull(
+                            spliceCells(from, to, Cells.of(from == 0 ? tail : head), fitting));
+            var end = from == 0 ? 0 : full.size;
+            return full.spliceLeaf(end, end, from == 0 ? head : tail);
+        }
         var leaves = new ArrayList<ElementRope>(3);
         add(leaves, 0, spliceCells(from, size, Bytes.EMPTY, 0));
         add(leaves, 0, added.size() == 1 ? leaf(added) : new Builder().addAll(added).leaves());
         add(leaves, 0, spliceCells(0, to, Bytes.EMPTY, 0));
         return replacedBy(leaves);
+    }
+
+    /// The number of the last or first elements of a few for which this leaf has room.
+    private int countFitting(List<Bytes> added, boolean last) {
+        var room = size == 0 || added.size() > MOST_BYTES ? 0L : MOST_BYTES - cells.length();
+        var count = 0;
+        while (count < added.size()) {
+            room -= added.get(last ? added.size() - 1 - count : count).length() + Cells.POSITION;
+            if (room < 0) {
+                break;
+            }
+            count++;
+        }
+        return count;
     }
 
     private static ElementRope leaf(List<Bytes> elements) {
@@ -147,6 +173,24 @@ public final class ElementRope extends Rope<ElementRope> {
 
     public Bytes get(long index) {
         return new View(this, index, 1).get(0);
+    }
+
+    /// Copies `count` elements from an index on.
+    void copy(long from, int count, Bytes[] into, int at) {
+        if (height == 0) {
+            for (var i = 0; i < count; i++) {
+                into[at + i] = Cells.get(cells, (int) size, (int) from + i);
+            }
+            return;
+        }
+        for (var done = 0; done < count; ) {
+            var found = child(from + done);
+            var child = children[(int) (found % MOST_CHILDREN)];
+            var index = from + done - found / MOST_CHILDREN;
+            var some = (int) Math.min(count - done, child.size - index);
+            child.copy(index, some, into, at + done);
+            done += some;
+        }
     }
 
     /// Some elements, which are read when they are used. The list serves one thread.

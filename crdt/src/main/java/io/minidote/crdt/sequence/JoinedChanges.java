@@ -3,7 +3,6 @@ package io.minidote.crdt.sequence;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.sequence.Hook.Side;
-import io.minidote.crdt.sequence.Runs.Place;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// other replica has seen those. A delete moves no element, so it can wait for later inserts.
 public final class JoinedChanges {
 
-    private record Removal(Names names, Dot by) {}
+    private record Removal(List<Names> names, Dot by) {}
 
-    private Runs runs;
+    private GappedRuns runs;
 
     /// Inserts that are not yet applied, in the order of their elements.
     private final ArrayDeque<Run> inserted = new ArrayDeque<>();
@@ -30,7 +29,7 @@ public final class JoinedChanges {
     private @Nullable Top top;
     private final List<Removal> removals = new ArrayList<>();
 
-    public JoinedChanges(Runs runs) {
+    public JoinedChanges(GappedRuns runs) {
         this.runs = runs;
     }
 
@@ -54,133 +53,24 @@ public final class JoinedChanges {
     }
 
     public void delete(List<Names> names, Dot by) {
-        for (var each : names) {
-            removals.add(new Removal(each, by));
-        }
+        removals.add(new Removal(names, by));
     }
 
-    public Runs result() {
+    public GappedRuns result() {
         applyInserts();
-        for (var next = 0; next < removals.size(); ) {
-            next = removeFrom(next);
+        for (var removal : removals) {
+            runs = runs.without(removal.names(), removal.by());
         }
         removals.clear();
-        return runs;
+        return runs.bounded();
     }
 
     private void applyInserts() {
         if (top != null) {
             var first = Position.of(top.stamp().dot(), 0);
-            runs =
-                    SequenceTree.insert(runs, top.hook(), first, List.copyOf(inserted), top.stamp())
-                            .compacted();
+            runs = runs.with(top.hook(), first, List.copyOf(inserted), top.stamp());
             inserted.clear();
             top = null;
-        }
-    }
-
-    /// Applies a removal, and the following ones while they continue it in the same leaf.
-    ///
-    /// @return the index of the next removal
-    private int removeFrom(int index) {
-        var first = removals.get(index);
-        var isLast = index + 1 == removals.size();
-        var place = isLast || runs.hasMoves() ? null : runs.find(first.names().first());
-        if (place == null || !shows(place.run(), place.index(), first.names())) {
-            runs = runs.without(List.of(first.names()), first.by());
-            return index + 1;
-        }
-        var gap = new Gap(place);
-        var next = index;
-        while (next < removals.size() && gap.widen(removals.get(next))) {
-            next++;
-        }
-        runs = gap.close();
-        return next;
-    }
-
-    /// Whether a run shows all these elements, from an index on.
-    private static boolean shows(Run run, int index, Names names) {
-        return index >= 0
-                && names.count() <= run.shown() - index
-                && run.places().slice(index, index + names.count()).equals(names);
-    }
-
-    /// Adjacent elements of one leaf that are being removed.
-    private final class Gap {
-        private final long leaf;
-        private final ArrayDeque<Run> gone = new ArrayDeque<>();
-
-        /// The ranks of the first and the last run that it has touched.
-        private long low;
-
-        private long high;
-
-        /// The visible rests of these two runs.
-        private @Nullable Run left;
-
-        private @Nullable Run right;
-
-        /// The indexes of its elements.
-        private long from;
-
-        private long to;
-
-        Gap(Place place) {
-            leaf = runs.tree().leafStart(place.rank());
-            low = place.rank();
-            high = low;
-            left = stretch(place.run(), 0, place.index());
-            right = stretch(place.run(), place.index(), place.run().size());
-            from = place.shownBefore();
-            to = from;
-        }
-
-        private static @Nullable Run stretch(Run run, int from, int to) {
-            return from == to ? null : run.slice(from, to);
-        }
-
-        private @Nullable Run inLeaf(long rank) {
-            return rank >= leaf && rank < runs.size() && runs.tree().leafStart(rank) == leaf
-                    ? runs.at(rank).run()
-                    : null;
-        }
-
-        /// @return false if the elements are not directly beside it
-        boolean widen(Removal removal) {
-            var names = removal.names();
-            var count = names.count();
-            var after = right == null ? inLeaf(high + 1) : right;
-            if (after != null && shows(after, 0, names)) {
-                high += right == null ? 1 : 0;
-                gone.addLast(after.slice(0, count).without(removal.by()));
-                right = stretch(after, count, after.size());
-                to += count;
-                return true;
-            }
-            var before = left == null ? inLeaf(low - 1) : left;
-            if (before == null || !shows(before, before.size() - count, names)) {
-                return false;
-            }
-            low -= left == null ? 1 : 0;
-            gone.addFirst(before.slice(before.size() - count, before.size()).without(removal.by()));
-            left = stretch(before, 0, before.size() - count);
-            from -= count;
-            return true;
-        }
-
-        Runs close() {
-            if (left != null) {
-                gone.addFirst(left);
-            }
-            if (right != null) {
-                gone.addLast(right);
-            }
-            return runs.splice(
-                    low,
-                    (int) (high - low + 1),
-                    List.copyOf(gone),
-                    runs.elements().replace(from, to, List.of()));
         }
     }
 }

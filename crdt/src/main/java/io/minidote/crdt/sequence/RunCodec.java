@@ -34,6 +34,9 @@ public final class RunCodec {
     private static final long GREATEST_LEVEL = Long.MAX_VALUE / 2;
     public static final int LONGEST = Integer.MAX_VALUE / 2;
 
+    /// Bytes that suffice to write nearly every cell.
+    private static final int USUAL_CELL = 32;
+
     private RunCodec() {}
 
     /// Whether a run of this kind has all its elements, as they were inserted.
@@ -91,7 +94,7 @@ public final class RunCodec {
         if (runs.isEmpty()) {
             return List.of();
         }
-        var out = new CausalWriter(numbers);
+        var out = new CausalWriter(numbers, USUAL_CELL);
         var cells = new Bytes[runs.size()];
         for (var i = 0; i < cells.length; i++) {
             var run = runs.get(i);

@@ -3,11 +3,13 @@ package io.minidote.crdt.sequence;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.sequence.Runs.Place;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +136,13 @@ public final class RunLeaf extends RunNode {
         return runs;
     }
 
+    /// The runs from an index on, which are decoded on demand.
+    Iterator<Run> runsFrom(int index) {
+        var heads = heads();
+        var next = new int[] {index};
+        return Iterators.until(() -> next[0] < size ? heads.run(next[0]++) : null);
+    }
+
     @Override
     RunNode packed() {
         return shown == 0 && bounds[RunBounds.MOVED] == 0 ? Tombstones.of(runs(), numbers) : this;
@@ -243,28 +252,39 @@ public final class RunLeaf extends RunNode {
         return new RunLeaf(made, count, elements, wider, numbers);
     }
 
-    /// Splits at the place of the change, so inserts at an end leave full leaves behind.
+    /// Splits at the place of the change. Inserts at an end fill this leaf first, and so leave full
+    /// leaves behind.
     private @Nullable RunNode split(int from, int to, List<Bytes> added, ReplicaNumbers numbers) {
+        var kept = (int) size - (to - from);
+        var isAtEnd = from == 0 || to == size;
+        var fitting =
+                isAtEnd && kept > 0 && cells.length() + Cells.length(added) <= MOST_BYTES
+                        ? Math.max(0, MOST_RUNS - kept)
+                        : 0;
+        var first = from == 0 ? 0 : fitting;
+        var last = added.size() - fitting + first;
         var leaves = new ArrayList<RunNode>(3);
-        add(leaves, 0, without(from, (int) size));
-        for (var begin = 0; begin < added.size(); ) {
-            var some = added.subList(begin, Math.min(added.size(), begin + MOST_RUNS));
+        add(leaves, 0, with(from, (int) size, added.subList(0, first), numbers));
+        for (var begin = first; begin < last; ) {
+            var some = added.subList(begin, Math.min(last, begin + MOST_RUNS));
             while (some.size() > 1 && Cells.length(some) > MOST_BYTES) {
                 some = some.subList(0, some.size() / 2);
             }
             add(leaves, 0, measured(Cells.of(some), some.size(), numbers));
             begin += some.size();
         }
-        add(leaves, 0, without(0, to));
+        add(leaves, 0, with(0, to, added.subList(last, added.size()), numbers));
         return replacedBy(leaves);
     }
 
-    private @Nullable RunLeaf without(int from, int to) {
-        var count = (int) size - (to - from);
+    private @Nullable RunLeaf with(int from, int to, List<Bytes> added, ReplicaNumbers numbers) {
+        var count = (int) size - (to - from) + added.size();
         return count == 0
                 ? null
                 : measured(
-                        Cells.splice(cells, (int) size, from, to, Bytes.EMPTY, 0), count, numbers);
+                        Cells.splice(cells, (int) size, from, to, Cells.of(added), added.size()),
+                        count,
+                        numbers);
     }
 
     @Override

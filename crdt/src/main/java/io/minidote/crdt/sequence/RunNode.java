@@ -4,6 +4,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.sequence.Runs.Place;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -94,18 +95,19 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
     /// @param before number of visible elements before this node
     abstract Place place(long sought, boolean isShown, long rank, long before);
 
-    /// The rank of the first run in the leaf that has this rank.
-    final long leafStart(long rank) {
-        var start = 0L;
-        for (var node = this; node.height > 0; ) {
+    /// The runs from a rank on, up to the end of their leaf. It must have a visible element.
+    final Iterator<Run> restOfLeaf(long rank) {
+        var index = rank;
+        var node = this;
+        while (node.height > 0) {
             var all = node.children();
             var i = 0;
-            while (start + all[i].size <= rank) {
-                start += all[i++].size;
+            while (all[i].size <= index) {
+                index -= all[i++].size;
             }
             node = all[i];
         }
-        return start;
+        return ((RunLeaf) node).runsFrom((int) index);
     }
 
     /// Offers the runs that may have the sought names to a search.
@@ -114,7 +116,7 @@ public abstract sealed class RunNode extends Rope<RunNode> permits RunBranch, Ru
     abstract boolean search(NameSearch search, long rank, long before);
 
     /// The replacement of this node if `added` take the place of `count` runs at a rank. Several
-    /// must be visible, and lie in one leaf.
+    /// must lie in one leaf that has a visible element.
     abstract @Nullable RunNode splice(
             long rank, int count, List<Run> added, ReplicaNumbers numbers);
 

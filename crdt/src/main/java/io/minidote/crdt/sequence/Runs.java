@@ -9,6 +9,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.sequence.NameSearch.Scope;
+import io.minidote.crdt.sequence.SequenceTree.Spot;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayDeque;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// The runs lie in a tree of [RunNode]s, and the bytes of the visible elements in an [ElementRope].
 /// So reads pass no metadata, stabilization copies no element, and a removal frees any number of
 /// elements at once. A run from the tree lacks its elements until it is [filled][#filled].
-public final class Runs implements Weighed {
+public final class Runs extends RunList {
 
     public static final Runs NONE =
             new Runs(RunLeaf.EMPTY, ElementRope.EMPTY, ReplicaNumbers.NONE, 0);
@@ -62,15 +63,10 @@ public final class Runs implements Weighed {
     private final ElementRope elements;
     private final ReplicaNumbers numbers;
 
-    /// The rank of the last change, near which the next one is likely.
     private final long changed;
 
     /// The place that was found last, by any thread. An effect is applied where it was prepared.
     private @Nullable Place recent;
-
-    /// The branch that an insert has searched last, in this version or an earlier one. Threads
-    /// replace it without ordering.
-    SequenceTree.@Nullable Extent lastBranch;
 
     Runs(@Nullable RunNode tree, ElementRope elements, ReplicaNumbers numbers, long changed) {
         this.tree = Rope.<RunNode>root(tree, RunLeaf.EMPTY);
@@ -90,6 +86,7 @@ public final class Runs implements Weighed {
         return tree;
     }
 
+    @Override
     public ElementRope elements() {
         return elements;
     }
@@ -98,11 +95,12 @@ public final class Runs implements Weighed {
         return numbers;
     }
 
+    @Override
     long changed() {
         return changed;
     }
 
-    /// Number of runs. Runs that continue each other count twice if they lie in different leaves.
+    @Override
     public long size() {
         return tree.size;
     }
@@ -118,14 +116,46 @@ public final class Runs implements Weighed {
                         + elements.weight();
     }
 
+    @Override
+    Runs base() {
+        return this;
+    }
+
+    @Override
+    int beforeBase() {
+        return 0;
+    }
+
+    @Override
+    Runs trees(VectorClock stable) {
+        return this;
+    }
+
+    // --- elements
+
+    @Override
+    long shown() {
+        return elements.size;
+    }
+
+    @Override
+    Bytes get(long index) {
+        return elements.get(index);
+    }
+
+    @Override
+    void copy(long from, int count, Bytes[] into, int at) {
+        elements.copy(from, count, into, at);
+    }
+
     // --- places
 
-    /// The first place of a run.
+    @Override
     public Place at(long rank) {
         return tree.place(rank, false, 0, 0);
     }
 
-    /// The place of the element that clients see at an index.
+    @Override
     public Place showing(long index) {
         var place = recent;
         if (place != null && index >= place.before && index < place.before + place.run.shown()) {
@@ -218,7 +248,7 @@ public final class Runs implements Weighed {
         }
     }
 
-    /// The place with a name.
+    @Override
     public @Nullable Place find(Position position) {
         var place = recent;
         if (place == null || place.run.indexOf(position) < 0) {
@@ -236,7 +266,7 @@ public final class Runs implements Weighed {
         return place.at(place.run.indexOf(position));
     }
 
-    /// Whether the first place that an event creates is here.
+    @Override
     boolean has(Dot dot) {
         var replica = numbers.find(dot.replica());
         return replica > 0
@@ -397,6 +427,12 @@ public final class Runs implements Weighed {
                 elements.replace(from, from + Math.min(count, run.shown()), elements(others)));
     }
 
+    @Override
+    RunList with(Spot spot, List<Run> brought) {
+        var pushed = PushedRuns.of(this, spot, brought);
+        return pushed == null ? spot.insert(this, brought).compacted() : pushed;
+    }
+
     /// Inserts filled runs before the run with a rank.
     ///
     /// @param before number of visible elements before that run
@@ -447,10 +483,12 @@ public final class Runs implements Weighed {
         return left == tree ? this : new Runs(left, elements, numbers, changed);
     }
 
+    @Override
     public boolean isStable() {
         return RunBounds.isStable(tree.bounds);
     }
 
+    @Override
     public DotSet awaitsStability() {
         return RunBounds.awaited(tree.bounds, numbers);
     }

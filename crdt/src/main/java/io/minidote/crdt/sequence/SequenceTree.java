@@ -48,7 +48,7 @@ public final class SequenceTree {
 
     private static final Hook BEFORE_STABLE = new Hook(Optional.empty(), Side.RIGHT, 1);
 
-    private final Runs runs;
+    private final RunList runs;
     private final Predicate<Dot> known;
 
     /// The last result of [#branch]. A branch has no gaps, so the result holds for all runs with
@@ -59,19 +59,25 @@ public final class SequenceTree {
     private long highest = -1;
 
     /// The branches that hang on the elements in `known`, or on the beginning.
-    SequenceTree(Runs runs, Predicate<Dot> known) {
+    SequenceTree(RunList runs, Predicate<Dot> known) {
         this.runs = runs;
         this.known = known;
     }
 
     /// The hook of an insert before the visible element with an index, or behind the last one.
     public static Hook hook(Runs runs, long index) {
-        var left = index == 0 ? null : runs.showing(index - 1);
+        return hook(runs, index - 1, index == runs.elements().size ? -1 : index);
+    }
+
+    /// The hook of an insert between the visible elements with these indexes; -1 stands for none.
+    /// Those between them count as removed.
+    static Hook hook(RunList runs, long before, long behind) {
+        var left = before < 0 ? null : runs.showing(before);
         var parent = Optional.ofNullable(left).map(Place::position);
         if (runs.isStable()) { // all levels are 0
             return left == null ? BEFORE_STABLE : new Hook(parent, Side.RIGHT, 1);
         }
-        var right = index == runs.elements().size ? null : runs.showing(index);
+        var right = behind < 0 ? null : runs.showing(behind);
         if (right != null && level(right) > level(left)) {
             var level = Math.max(level(right), level(beside(runs, right, Side.LEFT)));
             return new Hook(Optional.of(right.position()), Side.LEFT, level + 1);
@@ -88,7 +94,7 @@ public final class SequenceTree {
     }
 
     /// The next element on one side, removed or not.
-    private static @Nullable Place beside(Runs runs, Place place, Side side) {
+    private static @Nullable Place beside(RunList runs, Place place, Side side) {
         var step = side == Side.LEFT ? -1 : 1;
         var index = place.index() + step;
         if (index >= 0 && index < place.run().size()) {
@@ -101,51 +107,58 @@ public final class SequenceTree {
         return side == Side.LEFT ? last(runs, rank) : runs.at(rank);
     }
 
-    private static Place last(Runs runs, long rank) {
+    private static Place last(RunList runs, long rank) {
         var first = runs.at(rank);
         return first.at(first.run().size() - 1);
     }
 
-    /// Adds the filled runs of an insert or a move at the place that the hook names.
-    public static Runs insert(Runs runs, Hook hook, List<Run> brought, Stamp stamp) {
-        return insert(runs, hook, brought.getFirst().first(), brought, stamp);
+    /// The place of an insert: before the run with a rank, or inside a run.
+    ///
+    /// @param index number of visible elements before it
+    /// @param inside the place that follows it in the same run, if any
+    record Spot(long rank, long index, @Nullable Place inside) {
+
+        static Spot inside(Place next) {
+            return new Spot(next.rank(), next.shownBefore(), next);
+        }
+
+        Runs insert(Runs runs, List<Run> brought) {
+            return inside == null
+                    ? runs.insert(rank, index, brought)
+                    : runs.replace(inside, 0, brought);
+        }
     }
 
-    /// @param top the element with that hook, on which the others hang
-    static Runs insert(Runs runs, Hook hook, Position top, List<Run> brought, Stamp stamp) {
+    /// Adds the filled runs of an insert or a move at the place that the hook names.
+    public static Runs insert(Runs runs, Hook hook, List<Run> brought, Stamp stamp) {
+        var spot = spot(runs, hook, brought.getFirst().first(), stamp);
+        return spot == null ? runs : spot.insert(runs, brought);
+    }
+
+    /// The place that a hook names; null if the runs have that insert already.
+    ///
+    /// @param top the element with that hook
+    static @Nullable Spot spot(RunList runs, Hook hook, Position top, Stamp stamp) {
         if (runs.has(stamp.dot())) {
-            return runs;
+            return null;
         }
         var branch = Branch.of(hook, top);
         var parent = hook.parent().isEmpty() ? null : runs.find(hook.parent().get());
         if (parent == null) { // the beginning, because a parent is always here
-            return insert(runs, 0, 0, Side.RIGHT, branch, brought, stamp);
+            return spot(runs, 0, 0, Side.RIGHT, branch, stamp);
         }
         if (hook.side() == Side.LEFT) {
             return parent.index() > 0
-                    ? runs.replace(parent, 0, brought)
-                    : insert(
-                            runs,
-                            parent.rank(),
-                            parent.before(),
-                            Side.LEFT,
-                            branch,
-                            brought,
-                            stamp);
+                    ? Spot.inside(parent)
+                    : spot(runs, parent.rank(), parent.before(), Side.LEFT, branch, stamp);
         }
         var run = parent.run();
         var next = parent.index() + 1;
         if (next < run.size() && !isCloser(run.slice(next, run.size()), branch, stamp)) {
-            return runs.replace(parent.at(next), 0, brought);
+            return Spot.inside(parent.at(next));
         }
-        return insert(
-                runs,
-                parent.rank() + 1,
-                parent.before() + run.shown(),
-                Side.RIGHT,
-                branch,
-                brought,
-                stamp);
+        return spot(
+                runs, parent.rank() + 1, parent.before() + run.shown(), Side.RIGHT, branch, stamp);
     }
 
     private static boolean isCloser(Run sibling, Branch branch, Stamp stamp) {
@@ -154,23 +167,17 @@ public final class SequenceTree {
                 && Branch.of(sibling.hook().get(), sibling.first()).isCloserThan(branch);
     }
 
-    /// Inserts beyond the sibling branches that are closer to the parent.
+    /// The place beyond the sibling branches that are closer to the parent.
     ///
     /// @param rank number of runs before the gap beside the parent
     /// @param before number of visible elements there
-    private static Runs insert(
-            Runs runs,
-            long rank,
-            long before,
-            Side side,
-            Branch branch,
-            List<Run> brought,
-            Stamp stamp) {
+    private static Spot spot(
+            RunList runs, long rank, long before, Side side, Branch branch, Stamp stamp) {
         var most = side == Side.LEFT ? rank : runs.size() - rank;
         var step = side == Side.LEFT ? -1 : 1;
         var nearest = side == Side.LEFT ? rank - 1 : rank;
         if (most == 0 || runs.isStable() || stamp.saw(runs.at(nearest).run().last().dot())) {
-            return runs.insert(rank, before, brought);
+            return new Spot(rank, before, null);
         }
         var tree = new SequenceTree(runs, stamp::saw);
         tree.recall();
@@ -183,8 +190,7 @@ public final class SequenceTree {
                                         guess,
                                         n -> tree.isCloser(nearest + step * n, branch));
         tree.remember();
-        return runs.insert(
-                gap, gap == runs.size() ? runs.elements().size : runs.at(gap).before(), brought);
+        return new Spot(gap, gap == runs.size() ? runs.shown() : runs.at(gap).before(), null);
     }
 
     /// Begins with the branch that the last insert has found. Many inserts may lie beside one whose

@@ -1,8 +1,11 @@
 /// The inside of lists and texts: the order of their elements, and their form in memory.
 ///
 /// - Elements with consecutive names form runs. One counted B-tree has the runs, and another the
-///   bytes of the visible elements. Reads use only the second. A list of up to 32 runs and 512
-///   bytes lies in its record, as one leaf of each.
+///   bytes of the visible elements. Reads need no run. A list of up to 32 runs and 512 bytes lies
+///   in its record, as one leaf of each.
+/// - The latest changes of a longer list wait beside the trees: pushes at one end in `PushedRuns`,
+///   and adjacent removed elements in `GappedRuns`. They enter the trees together, at the latest in
+///   the next sweep. No format and no digest shows this.
 /// - Each node has the bounds of its names and unstable dots. A search for a name begins at the
 ///   last change and at both ends. Nodes get filters of their names only if that fails.
 /// - Packing compresses the leaves of removed elements without loss. Snapshots and transferred
