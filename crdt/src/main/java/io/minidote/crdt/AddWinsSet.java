@@ -88,6 +88,11 @@ public final class AddWinsSet
         return members.entries().contains(element);
     }
 
+    /// The same before an update of the element, which then needs no second search.
+    private boolean hasForUpdate(Bytes element) {
+        return !members.entries().get(element).isEmpty();
+    }
+
     public int size() {
         return members.size();
     }
@@ -107,7 +112,7 @@ public final class AddWinsSet
             case Operation.Remove(var elements) -> {
                 var present = new ArrayList<Bytes>(elements.size());
                 for (var element : elements) {
-                    if (contains(element)) {
+                    if (hasForUpdate(element)) {
                         present.add(element);
                     }
                 }
@@ -282,7 +287,7 @@ public final class AddWinsSet
             }
             var set = state.get();
             for (var element : elements) {
-                if (!set.contains(element)) {
+                if (!set.hasForUpdate(element)) {
                     return false;
                 }
             }
