@@ -52,6 +52,12 @@ public final class ByteRange {
         throw new IllegalStateException("the bytes end inside a number");
     }
 
+    /// The same for a number of [ByteWriter#writeSigned].
+    public long takeSigned() {
+        var number = takeVarint();
+        return number >>> 1 ^ -(number & 1);
+    }
+
     /// The last eight bytes, as [ByteWriter#writeLong] writes them.
     public long lastLong() {
         Objects.checkFromIndexSize(0, Long.BYTES, length());

@@ -199,7 +199,11 @@ public final class FieldAssignments {
         for (var i = 0; i < effects.length; i++) {
             var string = strings.get(i);
             var field = field(string);
-            effects[i] = new Field.Effect<>(field, fields.get(field).assigning(string.getValue()));
+            var before =
+                    fields.objects().plainDot(field) == null
+                            ? fields.get(field)
+                            : StringValue.EMPTY;
+            effects[i] = new Field.Effect<>(field, before.assigning(string.getValue()));
         }
         return new Effect.Assign(List.of(effects));
     }

@@ -62,6 +62,21 @@ final class FieldEditor {
         }
     }
 
+    /// The same for the only effect at its name. Most are assignments that have seen a plain
+    /// string, and replace it in its bytes.
+    void applyOnly(Field.Effect<?, ?, ?> effect, Stamp stamp) {
+        var field = effect.field();
+        if (effect.effect() instanceof StringValue.Effect.Assign assign
+                && assign.seen().isEmpty()
+                && base.dues().isEmpty()
+                && !base.isDeleted(field, stamp)
+                && objects.overwrite(field, assign.bytes(), stamp)) {
+            turnTo(field.key());
+        } else {
+            apply(effect, stamp);
+        }
+    }
+
     /// Removes a string and its expiry, with all their metadata.
     void removeString(Bytes of) {
         put(new Field<>(of, StringValue.TYPE), string(of), StringValue.EMPTY);
@@ -76,13 +91,17 @@ final class FieldEditor {
         count(field, before, after);
     }
 
-    private void count(Field<?, ?, ?> field, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
-        var key = field.key();
+    private void turnTo(Bytes key) {
         if (!Objects.equals(key, name)) {
             name = key;
             string = null;
             expiry = null;
         }
+    }
+
+    private void count(Field<?, ?, ?> field, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
+        var key = field.key();
+        turnTo(key);
         if (before instanceof Expiry old && after instanceof Expiry young) {
             var beside = string(key);
             moveDue(key, Fields.due(old, beside), Fields.due(young, beside));

@@ -99,8 +99,8 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
                 : new StringValue(base.readPlain(in, CausalReader::readBytes), Edits.NONE);
     }
 
-    /// Removes the type from the beginning of an entry's value, and tells whether it is `string`.
-    static boolean skipType(ByteRange value) {
+    @Override
+    public boolean skipToString(ByteRange value) {
         return value.takeVarint() == DataTypes.number(StringValue.TYPE);
     }
 

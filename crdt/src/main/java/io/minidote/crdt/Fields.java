@@ -227,11 +227,11 @@ record Fields(
         return effect -> effect.field().equals(field) && undone.test((E) effect.effect());
     }
 
-    /// @param effects each of another field, in their order
+    /// @param effects each at another name
     Fields apply(List<Field.Effect<?, ?, ?>> effects, Stamp stamp) {
         var editor = new FieldEditor(this);
         for (var effect : effects) {
-            editor.apply(effect, stamp);
+            editor.applyOnly(effect, stamp);
         }
         return editor.build();
     }
@@ -362,7 +362,9 @@ record Fields(
     }
 
     <S extends Crdt<S, O, E>, O, E> List<Beaten> beaten(Field.Effect<S, O, E> effect) {
-        return in(effect.field(), get(effect.field()).beaten(effect.effect()));
+        return effect.field().type() == StringValue.TYPE && awaitsStability().isEmpty()
+                ? List.of()
+                : in(effect.field(), get(effect.field()).beaten(effect.effect()));
     }
 
     Optional<HybridTime> assignedAt(ReplicaId origin) {
@@ -453,7 +455,7 @@ record Fields(
         var hides = dues.hides();
         objects.living()
                 .forEachByName(entry -> {
-                    if (!FieldForm.skipType(value.showValue(entry))) {
+                    if (!FieldForm.ANY.skipToString(value.showValue(entry))) {
                         return;
                     }
                     name.showName(entry);

@@ -4,6 +4,9 @@ import io.minidote.base.ByteRange;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.DotFun;
 import java.util.function.Function;
@@ -26,9 +29,19 @@ public record EntryBase(long counter, long time) {
     /// Writes the dot and the time of a plain entry. The first byte is not 0.
     public <V extends Weighed> void writeStamp(
             DotFun.Entry<Adjusted.Assigned<V>> plain, CausalWriter out) {
-        out.writeReplica(plain.replica());
-        out.writeSigned(plain.counter() - counter);
-        out.writeSigned(plain.value().packed() - time);
+        writeStamp(plain.replica(), plain.counter(), plain.value().packed(), out);
+    }
+
+    void writeStamp(ReplicaId replica, long ownCounter, long ownTime, CausalWriter out) {
+        out.writeReplica(replica);
+        out.writeSigned(ownCounter - counter);
+        out.writeSigned(ownTime - time);
+    }
+
+    /// The dot at the beginning of a value; null if the value is not plain.
+    @Nullable Dot takeDot(ByteRange value, ReplicaNumbers numbers) {
+        var number = value.length() == 0 ? 0 : (int) value.takeVarint();
+        return number == 0 ? null : new Dot(numbers.replica(number), counter + value.takeSigned());
     }
 
     /// Removes such a dot and time from the beginning of a value.

@@ -1,5 +1,6 @@
 package io.minidote.crdt.entries;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -38,6 +39,14 @@ public interface EntryForm<K, V> {
 
     default V readKept(K key, EntryBase base, CausalReader in) {
         return read(key, in);
+    }
+
+    /// Removes the rest of the key from the value of an entry, if the form keeps it as a string: a
+    /// [stamp][EntryBase#writeStamp] and bytes with their length, or else a 0 at the beginning.
+    ///
+    /// @return whether it does
+    default boolean skipToString(ByteRange value) {
+        return false;
     }
 
     /// Writes a [large][#isLarge] value for a snapshot.

@@ -1,5 +1,6 @@
 package io.minidote.crdt.entries;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
@@ -12,9 +13,11 @@ import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Waits;
 import io.minidote.crdt.dots.WaitsEditor;
 import java.util.ArrayList;
@@ -210,11 +213,25 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return find(key);
     }
 
+    /// The dot of a key's value if that is a short string with one assignment, and else null. The
+    /// value is not decoded.
+    public @Nullable Dot plainDot(K key) {
+        var at = seek(key);
+        var value = new ByteRange();
+        return at.isFound() && form.skipToString(value.showValue(at))
+                ? base.takeDot(value, numbers)
+                : null;
+    }
+
     private V find(K key) {
         var at = seek(key);
         if (!at.isFound()) {
             var trace = findHidden(key);
-            return trace == null ? form.nothing(key) : trace;
+            var value = trace == null ? form.nothing(key) : trace;
+            if (size() > 0) { // the empty map is shared by all keys
+                latest = remember(latest, key, value);
+            }
+            return value;
         }
         var in = reader(at);
         var _ = form.readKey(form.name(key), in);
@@ -592,6 +609,12 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// Any number of changes, in any order.
     public static final class Editor<K extends Comparable<K> & Weighed, V extends Weighed> {
 
+        /// No string up to this length is [large][EntryForm#isLarge].
+        private static final int LONGEST_OVERWRITTEN = ByteTree.SMALL_BYTES / 2;
+
+        /// Bytes that suffice to write most entries.
+        private static final int USUAL_ENTRY = 48;
+
         private final EntryMap<K, V> old;
         private final TreeEditor tree;
         private final @Nullable TreeEditor living;
@@ -646,21 +669,13 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             } else if (living != null && !form.isTrace(before)) {
                 living.remove(place, form.name(key));
             }
-            if (bound != null) {
-                var wasNamed =
-                        bound.named() > 0
-                                && !form.isNothing(key, before)
-                                && form.dots(before) == null;
-                bound =
-                        bound.with(
-                                place,
-                                wasNamed,
-                                isNothing ? DotSet.EMPTY : form.dots(after),
-                                old.tree.size());
-            }
-            if (survivors != null) {
-                survivors = survivors.withChange(place, old.tree.size());
-            }
+            var wasNamed =
+                    bound != null
+                            && bound.named() > 0
+                            && !form.isNothing(key, before)
+                            && form.dots(before) == null;
+            noteChange(
+                    place, wasNamed, isNothing || bound == null ? DotSet.EMPTY : form.dots(after));
             var awaited = form.awaitsStability(before);
             var awaits = form.awaitsStability(after);
             await(key, awaited, awaits);
@@ -668,6 +683,41 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
             }
             latest = old.remember(latest, key, isNothing ? form.nothing(key) : after);
+        }
+
+        /// Assigns a short string to a key, if the stamp has seen its [plain value][#plainDot].
+        /// Nothing else is left of such a value, so only the bytes of its entry change.
+        ///
+        /// @param key not changed by this editor so far
+        /// @return false, without a change, if the assignment needs [#put]
+        public boolean overwrite(K key, Bytes value, Stamp stamp) {
+            var earlier = value.length() > LONGEST_OVERWRITTEN ? null : old.plainDot(key);
+            if (earlier == null || !stamp.saw(earlier)) {
+                return false;
+            }
+            var dot = stamp.dot();
+            var head = beginEntry(key);
+            base.writeStamp(dot.replica(), dot.counter(), stamp.time().packed(), head);
+            head.writeVarint(value.length());
+            var encoded = head.toBytes(head.length(), value);
+            var place = PersistentMap.place(key);
+            tree.put(place, old.form.name(key), encoded);
+            if (living != null) {
+                living.put(place, old.form.name(key), encoded);
+            }
+            noteChange(place, false, dot);
+            latest = null;
+            return true;
+        }
+
+        /// @param dots see [EntryForm#dots]
+        private void noteChange(long place, boolean wasNamed, @Nullable DotSet dots) {
+            if (bound != null) {
+                bound = bound.with(place, wasNamed, dots, old.tree.size());
+            }
+            if (survivors != null) {
+                survivors = survivors.withChange(place, old.tree.size());
+            }
             isChanged = true;
         }
 
@@ -680,19 +730,25 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             }
         }
 
-        private Bytes encode(K key, V value) {
+        /// The writer with the rest of a key.
+        private CausalWriter beginEntry(K key) {
             if (out == null) {
-                out = new CausalWriter(old.numbers.fork());
+                out = new CausalWriter(old.numbers.fork(), USUAL_ENTRY);
             }
             out.clear();
             old.form.writeRest(key, out);
+            return out;
+        }
+
+        private Bytes encode(K key, V value) {
+            var entry = beginEntry(key);
             if (old.form.isLarge(value)) {
                 large = large.with(key, value);
             } else {
                 base = base == EntryBase.NONE ? old.form.baseOf(value) : base;
-                old.form.writeKept(key, value, base, out);
+                old.form.writeKept(key, value, base, entry);
             }
-            return out.toBytes();
+            return entry.toBytes();
         }
 
         /// Ends the changes. Without any it returns the map that they began with.
