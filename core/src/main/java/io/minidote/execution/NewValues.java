@@ -6,6 +6,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.FieldLives;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.MultiValueRegister;
@@ -14,10 +15,12 @@ import io.minidote.crdt.Replacements;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.state.Location;
+import io.minidote.state.Slot;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +29,65 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The request marks the value by [Expiry.Operation.Begin], so that life does not count for it. The
 /// replicas that have the life remove the expired content before they accept the new one, as they
-/// would before a write of their own clients.
+/// would before a write of their own clients. That also holds if the new value comes in a state.
 ///
 /// A mark costs an effect, and memory until it is stable. So a replica writes none while it has all
 /// updates that the members made until a short
 /// [tolerance][io.minidote.replica.ExpirySettings#tolerance] ago. A life that it lacks has then
 /// ended at most that long ago.
 public final class NewValues {
+
+    /// A value of this replica that loses against the document of a peer.
+    ///
+    /// @param hasOnlyLife whether the document's record removes the content
+    public record Loser(Location location, boolean hasOnlyLife) {}
+
+    /// The content that has to go before the state of a peer is merged.
+    public record Displaced(List<Expired> expired, List<Loser> losers) {
+
+        static Displaced collecting() {
+            return new Displaced(new ArrayList<>(), new ArrayList<>());
+        }
+
+        boolean isEmpty() {
+            return expired.isEmpty() && losers.isEmpty();
+        }
+
+        /// Adds the content of a key whose place the values in another state take.
+        void add(
+                ReplacementConflicts own,
+                VectorClock mine,
+                Slot there,
+                VectorClock theirs,
+                HybridTime now) {
+            var here = own.shown();
+            if (here.isOver(now)) {
+                var life = here.get(Expiry.TYPE).beside(here.get(StringValue.TYPE));
+                if (here.showsAny(false, HybridTime.ZERO)
+                        && life.endsBefore(
+                                mine,
+                                there.get(Expiry.TYPE),
+                                there.get(StringValue.TYPE),
+                                theirs)) {
+                    expired.add(new Expired(own.location(), Optional.empty()));
+                    return;
+                }
+            } else if (here.fieldsLive()) {
+                new FieldLives(here.get(RecursiveResetMap.TYPE))
+                        .endingBefore(mine, there.get(RecursiveResetMap.TYPE), theirs, now)
+                        .forEach(name ->
+                                expired.add(new Expired(own.location(), Optional.of(name))));
+            }
+            for (var made : ReplacementConflicts.records(there)) {
+                if (made.value().isDocument()
+                        && !mine.contains(made.dot())
+                        && own.losesLife(_ -> false, made.replica(), made.value().time())) {
+                    losers.add(new Loser(own.location(), true));
+                    return;
+                }
+            }
+        }
+    }
 
     private NewValues() {}
 
@@ -95,25 +150,28 @@ public final class NewValues {
     ///
     /// @param tagged not applied yet
     /// @param mayChange the keys that this replica may empty
-    public static List<Location> beatenByDocuments(
+    public static List<Loser> beatenByDocuments(
             WorkingState state, Tagged<Transaction> tagged, Predicate<Location> mayChange) {
-        var beaten = List.<Location>of();
+        var beaten = List.<Loser>of();
         var effects = tagged.payload().effects();
         for (var i = 0; i < effects.size(); i++) {
-            if (!(effects.get(i).effect() instanceof Replacements.Operation.Document)) {
+            if (!(effects.get(i).effect()
+                    instanceof Replacements.Operation.Document(var isRecorded))) {
                 continue;
             }
             var at = Location.of(effects.get(i).key());
             var slot = state.slot(at);
+            var by = tagged.first().replica();
             var conflicts =
                     new ReplacementConflicts(
                             at, slot, state.lostWrites(), ReplacementConflicts.Listener.NONE);
             if (slot.size() > (slot.has(JsonDocument.TYPE) ? 1 : 0)
                     && mayChange.test(at)
-                    && conflicts.givesWay(
-                            tagged.seen()::contains, tagged.first().replica(), tagged.time())) {
+                    && (isRecorded
+                            ? conflicts.losesLife(tagged.seen()::contains, by, tagged.time())
+                            : conflicts.givesWay(tagged.seen()::contains, by, tagged.time()))) {
                 beaten = beaten.isEmpty() ? new ArrayList<>(1) : beaten;
-                beaten.add(at);
+                beaten.add(new Loser(at, isRecorded));
             }
         }
         return beaten;

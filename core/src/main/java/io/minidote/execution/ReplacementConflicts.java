@@ -37,9 +37,10 @@ import java.util.function.Predicate;
 /// string or of the document's root, and times to live. That happens when the second of the two
 /// arrives, and is final.
 ///
-/// These two assignments are frequent, and leave no record. A string hides an older value, because
-/// it is the first type that clients see. A document is the last one, so the replica of an older
-/// value removes that by a transaction: see [#givesWay].
+/// These two assignments are frequent, so they save the record. A string hides an older value,
+/// because it is the first type that clients see. A document is the last one. It gets a record if
+/// its replica is behind. Otherwise the replica of an older value removes that by a transaction:
+/// see [#givesWay].
 ///
 /// A list notes the dot of a reset until that is stable. For the content of a loser it is the dot
 /// of the first winner that has arrived, which may differ between replicas. Digests leave that out.
@@ -113,23 +114,38 @@ record ReplacementConflicts(
     /// newest value here is an older, concurrent one of this replica, and of another type. That
     /// value is listed as lost.
     boolean givesWay(Predicate<Dot> saw, ReplicaId by, HybridTime since) {
+        var loser = ownLoser(saw, by, since);
+        loser.ifPresent(it -> note(front().orElseThrow(), it, by, since));
+        return loser.isPresent();
+    }
+
+    /// Whether such a value has a time to live that is older than the document. A record leaves it,
+    /// because only this replica knows that it belongs to the loser.
+    boolean losesLife(Predicate<Dot> saw, ReplicaId by, HybridTime since) {
+        return shown.deadline() != Long.MAX_VALUE
+                && ownLoser(saw, by, since).isPresent()
+                && shown.get(Expiry.TYPE)
+                        .without((dot, time) -> isOlder(timed(dot, time), by, since))
+                        .lives()
+                        .isEmpty();
+    }
+
+    private Optional<DotFun.Entry<HybridTime>> ownLoser(
+            Predicate<Dot> saw, ReplicaId by, HybridTime since) {
         var assignments = new ArrayList<>(roots(shown));
         records(shown).forEach(it -> assignments.add(timed(it.dot(), it.value().time())));
         strings(shown).forEach(it -> assignments.add(timed(it.dot(), it.value().time())));
-        var newest = assignments.stream().max(BY_TIME).orElse(null);
-        var front =
-                shown.types(false, HybridTime.ZERO).stream()
-                        .filter(type -> type != JsonDocument.TYPE && Slot.expires(type))
-                        .findFirst();
-        if (newest == null
-                || front.isEmpty()
-                || !isOwn(newest.dot())
-                || saw.test(newest.dot())
-                || !isOlder(newest, by, since)) {
-            return false;
-        }
-        note(front.get(), newest, by, since);
-        return true;
+        return assignments.stream()
+                .max(BY_TIME)
+                .filter(it -> isOwn(it.dot()) && !saw.test(it.dot()) && isOlder(it, by, since))
+                .filter(_ -> front().isPresent());
+    }
+
+    /// The first type that would hide a document.
+    private Optional<DataType<?, ?, ?>> front() {
+        return shown.types(false, HybridTime.ZERO).stream()
+                .filter(type -> type != JsonDocument.TYPE && Slot.expires(type))
+                .findFirst();
     }
 
     /// One side of a merge after the replacements that only the other side has.
@@ -164,7 +180,7 @@ record ReplacementConflicts(
         return rest;
     }
 
-    private static List<DotFun.Entry<Made>> records(Slot slot) {
+    static List<DotFun.Entry<Made>> records(Slot slot) {
         return slot.get(Replacements.TYPE).made().entries();
     }
 
@@ -198,14 +214,16 @@ record ReplacementConflicts(
 
     private Slot undo(Slot slot, DotFun.Entry<Made> loser, DotFun.Entry<Made> winner) {
         var records = slot.get(Replacements.TYPE);
-        if (!records.made()
-                .anyMatch(it -> it.dot().equals(loser.dot()) && !it.value().undo().isEmpty())) {
+        if (!winner.value().undoes(loser.value())
+                || !records.made()
+                        .anyMatch(it ->
+                                it.dot().equals(loser.dot()) && !it.value().undo().isEmpty())) {
             return slot;
         }
         note(loser, winner.replica(), winner.value().time());
         var rest = slot.with(Replacements.TYPE, records.withLost(loser.dot()));
         for (var reset : loser.value().undo()) {
-            rest = apply(rest, reset, Replacements.undoing(reset.field().type(), loser, winner));
+            rest = apply(rest, reset, Replacements.undoing(reset, loser, winner));
         }
         return rest;
     }
@@ -246,6 +264,9 @@ record ReplacementConflicts(
                 lost.ifPresent(writes -> writes.replaced(location.string(), beaten));
                 rest = apply(rest, StringValue.TYPE, DROP_ASSIGNMENT, seeingOnly(each.dot()));
             }
+        }
+        if (made.value().isDocument()) {
+            return rest;
         }
         for (var root : roots(slot)) {
             if (isConcurrent.test(root.dot())

@@ -5,14 +5,23 @@ import io.minidote.base.Capability;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlyMap;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Replacements;
 import io.minidote.crdt.Replacements.Operation;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.json.JsonEffect;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.crdt.pieces.Piece;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
 import io.minidote.state.Slot;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the record of a request that replaces the whole value of a key: see [Replacements].
 ///
@@ -34,18 +43,84 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
         }
     }
 
-    /// Lets the edits of a long string win or lose with the request's assignment of it.
-    void amendString() {
-        var draft = key.draft(StringValue.TYPE);
-        if (draft != null
-                && draft.size() > 1
-                && draft.has(StringValue.Effect.Edited.class::isInstance)
-                && draft.has(effect ->
-                        effect instanceof StringValue.Effect.Assign it && it.bytes().length() > 0)
-                && draft.view().length() > StringValue.LONGEST_AMENDED
-                && request.mayBeOpposed(key)) {
-            var _ = request.keys.change(key, StringValue.TYPE, new StringValue.Operation.Amend());
+    /// Lets the edits of long strings and documents win or lose with the request's assignments of
+    /// them.
+    void amend() {
+        amendDocument();
+        amendStrings(StringValue.TYPE);
+        amendStrings(RecursiveResetMap.TYPE);
+        amendStrings(GrowOnlyMap.TYPE);
+    }
+
+    /// One assignment of the result takes the place of all effects.
+    private void amendDocument() {
+        var draft = key.draft(JsonDocument.TYPE);
+        if (draft == null
+                || draft.size() < 2
+                || !draft.has(JsonEffect::assignsRoot)
+                || !Capability.WHOLE_VALUES.isIn(request.level())
+                || !request.mayBeOpposed(key)) {
+            return;
         }
+        var root = draft.view().root();
+        if (root != null) {
+            var whole = new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of(root));
+            var _ = request.keys.change(key, JsonDocument.TYPE, whole);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // each path begins at the object of this type
+    private <S extends Crdt<S, O, E>, O, E> void amendStrings(DataType<S, O, E> type) {
+        var draft = key.draft(type);
+        if (draft == null
+                || draft.size() < 2
+                || !draft.has(ReplacementDraft::isEdit)
+                || !Capability.TIMED_EDITS.isIn(request.level())
+                || !request.mayBeOpposed(key)) {
+            return;
+        }
+        var paths = new LinkedHashSet<List<Field<?, ?, ?>>>();
+        for (var placed : draft.effects()) {
+            if (isEdit(placed.effect())) {
+                paths.add(path(Piece.root(type), placed.effect()));
+            }
+        }
+        for (var path : paths) {
+            if (stringAt(draft.view(), path).awaitsAmend(request.keys.apply(request.keys.next))) {
+                var amend = Piece.along(path, new StringValue.Operation.Amend());
+                var _ = request.keys.change(key, type, (O) amend.operation());
+            }
+        }
+    }
+
+    /// Null unless the effect changes one field of a map.
+    private static Field.@Nullable Effect<?, ?, ?> inField(@Nullable Object effect) {
+        return switch (effect) {
+            case RecursiveResetMap.Effect.Update(var inner) -> inner;
+            case Field.Effect<?, ?, ?> inner -> inner;
+            case null, default -> null;
+        };
+    }
+
+    private static boolean isEdit(@Nullable Object effect) {
+        var inner = inField(effect);
+        return inner == null ? effect instanceof StringValue.Effect.Edited : isEdit(inner.effect());
+    }
+
+    private static List<Field<?, ?, ?>> path(List<Field<?, ?, ?>> outer, @Nullable Object effect) {
+        var inner = inField(effect);
+        return inner == null ? outer : path(Piece.inside(outer, inner.field()), inner.effect());
+    }
+
+    private static StringValue stringAt(Crdt<?, ?, ?> root, List<Field<?, ?, ?>> path) {
+        var object = root;
+        for (var field : path.subList(1, path.size())) {
+            object =
+                    object instanceof GrowOnlyMap map
+                            ? map.get(field)
+                            : ((RecursiveResetMap) object).get(field);
+        }
+        return (StringValue) object;
     }
 
     /// Follows all other changes of the key.
@@ -60,18 +135,19 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
                 return; // it is an assignment already
             }
             effect = new Operation.Whole(lacksOwnUpdates() ? List.of() : resets(types));
+        } else if (isBehind()) {
+            // A new key has no time to live that it could keep.
+            var isNew = !key.seen.showsAny(request.rules.time);
+            effect = isNew ? Operation.WHOLE : Operation.RECORDED_DOCUMENT;
         }
         var _ = request.keys.change(key, Replacements.TYPE, effect);
-        if (operation instanceof Operation.Document && createsWhileBehind()) {
-            var _ = request.keys.change(key, Replacements.TYPE, Operation.WHOLE);
-        }
     }
 
-    /// Such a document may reach others in a state, where only a record removes older values. One
-    /// that replaces a document gets none: it keeps a concurrent time to live.
-    private boolean createsWhileBehind() {
+    /// Whether the request may lack a value for long. The replica of that value may then get the
+    /// document in a state, or be this one. In both cases only a record removes the value.
+    private boolean isBehind() {
         var marks = request.rules.marks;
-        return marks != null && marks.test(key) && !key.seen.showsAny(request.rules.time);
+        return request.view != null || marks != null && marks.test(key);
     }
 
     private List<Field.Effect<?, ?, ?>> resets(List<DataType<?, ?, ?>> types) {
@@ -99,8 +175,8 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
         var self = request.start().dot().replica();
         if (key.view(type).prepare(reset, self, request.level())
                 instanceof Prepared.Effect<E>(var effect)) {
-            Replacements.undo(new Field.Effect<>(new Field<>(Bytes.EMPTY, type), effect))
-                    .ifPresent(resets::add);
+            resets.addAll(
+                    Replacements.undo(new Field.Effect<>(new Field<>(Bytes.EMPTY, type), effect)));
         }
     }
 

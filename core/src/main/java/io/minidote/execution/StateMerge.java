@@ -3,6 +3,7 @@ package io.minidote.execution;
 import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
 import io.minidote.membership.Folds;
@@ -98,6 +99,11 @@ public final class StateMerge {
     /// Whether a refusal may pass before the next slice.
     public BooleanSupplier mayPass = () -> false;
 
+    /// The present time, if the replica removes the [#displaced] content between slices.
+    public @Nullable HybridTime now;
+
+    private NewValues.Displaced displaced = NewValues.Displaced.collecting();
+
     // Of the current slice.
     private VectorClock mine = VectorClock.EMPTY;
     private Objects here = Objects.NONE;
@@ -160,7 +166,7 @@ public final class StateMerge {
         }
         postponed.clear();
         advance(budget);
-        if (round.isEmpty() && postponed.isEmpty()) {
+        if (isThrough()) {
             var isLast = changedCount <= budget / KEY_WORK / 4 || changedCount > roundCount / 4 * 3;
             beginRound();
             if (isLast) {
@@ -171,7 +177,19 @@ public final class StateMerge {
         here = Objects.NONE;
         result.expiryIndex().keys().settle();
         var _ = result.objects(); // a growing bucket becomes a table while that is cheap
-        return round.isEmpty() && postponed.isEmpty();
+        return isThrough();
+    }
+
+    private boolean isThrough() {
+        return round.isEmpty() && postponed.isEmpty() && displaced.isEmpty();
+    }
+
+    /// Takes the content that the last slice has found in the way of new values. A key from which
+    /// the replica removes it is merged again, like each changed key.
+    public NewValues.Displaced displaced() {
+        var found = displaced;
+        displaced = NewValues.Displaced.collecting();
+        return found;
     }
 
     /// Merges all keys, in place of all slices. [#finish] must come before the next update.
@@ -293,6 +311,12 @@ public final class StateMerge {
         if (merged != before) {
             checkRoom(merged);
             result.replace(location, before, merged);
+        }
+        if (now != null && !there.isEmpty() && (own.lives() || own.fieldsLive())) {
+            var conflicts =
+                    new ReplacementConflicts(
+                            location, own, state.lostWrites(), ReplacementConflicts.Listener.NONE);
+            displaced.add(conflicts, mine, there, theirs.clock(), now);
         }
         merged.forEachSince(before, location, out);
         noteName(location, own, merged);

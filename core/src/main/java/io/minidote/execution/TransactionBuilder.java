@@ -389,10 +389,17 @@ public final class TransactionBuilder implements Writing {
         rules.endLife(keys.open(location.bucket(), location.key()));
     }
 
-    /// Removes keys and their times to live, and spares concurrent updates. It must not share its
-    /// transaction.
-    public void giveWay(List<Location> locations) {
-        locations.forEach(at -> rules.evict(keys.open(at.bucket(), at.key())));
+    /// Removes the rest of values that have lost, and spares concurrent updates. It must not share
+    /// its transaction.
+    public void giveWay(List<NewValues.Loser> losers) {
+        for (var loser : losers) {
+            var key = keys.open(loser.location().bucket(), loser.location().key());
+            if (loser.hasOnlyLife()) {
+                var _ = rules.live(key, new Expiry.Operation.Reset());
+            } else {
+                rules.evict(key);
+            }
+        }
     }
 
     /// Removes a key and its time to live. It must not share its transaction.
@@ -413,7 +420,7 @@ public final class TransactionBuilder implements Writing {
         rules.keepLife();
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null) {
-                new ReplacementDraft(this, key).amendString();
+                new ReplacementDraft(this, key).amend();
                 rules.end(key);
                 rules.markIfNew(key);
             }

@@ -391,6 +391,7 @@ public final class Replica {
                         conflicts,
                         members,
                         writer.evictor,
+                        expiryCollector,
                         heldOrigins,
                         accusations,
                         histories,

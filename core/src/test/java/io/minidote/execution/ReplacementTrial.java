@@ -25,6 +25,7 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Replacements;
+import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
@@ -323,12 +324,18 @@ final class ReplacementTrial {
             var index = random.nextLong(size + 1);
             var field = ReplacementValues.word(Math.max(0, tokens - 1 - random.nextInt(3)));
             Change<?, ?, ?> change =
-                    switch (random.nextInt(9)) {
+                    switch (random.nextInt(10)) {
                         case 0 -> change(Deletions.TYPE, Deletions.Operation.DELETE);
                         case 1 -> change(Sequence.TYPE, new Sequence.Operation.Delete(index, 1));
                         case 2 -> change(Sequence.TYPE, new Sequence.Operation.Move(index, 2, 0));
                         case 3 -> change(StringValue.TYPE, new StringValue.Operation.Increment(1));
                         case 4, 5 -> inField(new Field<>(field, Expiry.TYPE).change(life));
+                        case 7 ->
+                                inField(
+                                        new Field<>(field, ResettableCounter.TYPE)
+                                                .change(
+                                                        new ResettableCounter.Operation.Increment(
+                                                                1)));
                         case 6 ->
                                 inField(
                                         new Field<>(field, StringValue.TYPE)

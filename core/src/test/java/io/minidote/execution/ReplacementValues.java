@@ -100,13 +100,22 @@ final class ReplacementValues {
 
     private static Field.Change<?, ?, ?> inField(Bytes word, int token, boolean mayIncrement) {
         var string = new Field<>(word, StringValue.TYPE);
-        return switch (mayIncrement ? 1 : 2 * (token % 2)) {
+        return switch (mayIncrement ? 1 : 2 * (token % 4)) {
             case 0 -> string.change(new StringValue.Operation.Assign(word));
             case 1 -> string.change(new StringValue.Operation.Increment(1));
+            case 4 -> count(word);
+            case 6 ->
+                    new Field<>(Bytes.of("map"), RecursiveResetMap.TYPE)
+                            .change(new RecursiveResetMap.Operation.Update(count(word)));
             default ->
                     new Field<>(word, Sequence.TYPE)
                             .change(Sequence.Operation.Insert.elements(0, List.of(word)));
         };
+    }
+
+    private static Field.Change<?, ?, ?> count(Bytes word) {
+        return new Field<>(word, ResettableCounter.TYPE)
+                .change(new ResettableCounter.Operation.Increment(1));
     }
 
     /// Whether an object of an [#ADDING] type has exactly these tokens.

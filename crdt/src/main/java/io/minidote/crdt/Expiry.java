@@ -116,10 +116,18 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
         /// Whether it marks a value that has begun after the end of the other life.
         boolean outlives(Life other) {
-            return kind == Kind.BEGUN
-                    && other.kind == Kind.GIVEN
-                    && other.given < given
-                    && other.until <= new HybridTime(given).millis();
+            return other.kind == Kind.GIVEN && other.given < given && beginsAfter(other.until);
+        }
+
+        private boolean beginsAfter(long end) {
+            return kind == Kind.BEGUN && end <= new HybridTime(given).millis();
+        }
+
+        /// Whether it lasts beyond a time, and may have been given before that.
+        private boolean extendsBeyond(long end) {
+            return kind == Kind.GIVEN
+                    && until > end
+                    && (!isTimed() || new HybridTime(since).millis() < end);
         }
 
         /// Whether it came with an assignment that keeps the time to live.
@@ -294,6 +302,27 @@ public record Expiry(DotFun<Expiry.Life> lives)
                 entry -> entry.value().given() == time.packed() && entry.replica().equals(self));
     }
 
+    /// Whether the state of another replica has a value that began after the end of this life, and
+    /// has not extended the life.
+    ///
+    /// @param other the lives in that state; this object has only the one that counts here
+    /// @param string the string in that state
+    public boolean endsBefore(
+            VectorClock mine, Expiry other, StringValue string, VectorClock theirs) {
+        if (!(lives instanceof DotFun.Entry<Life> own)
+                || theirs.contains(own.dot()) && !other.lives.contains(own.dot())) {
+            return false;
+        }
+        var end = own.value().until();
+        var unseen = other.lives.without(mine::contains);
+        return !unseen.anyMatch(it -> it.value().extendsBeyond(end))
+                && (unseen.anyMatch(it -> it.value().beginsAfter(end))
+                        || string.adjusted()
+                                .assigned()
+                                .without(mine::contains)
+                                .anyMatch(it -> it.value().time().millis() >= end));
+    }
+
     /// Whether it has nothing but marks of new values.
     public boolean onlyMarks() {
         return !lives.anyMatch(entry -> entry.value().kind() != Kind.BEGUN);
@@ -362,9 +391,11 @@ public record Expiry(DotFun<Expiry.Life> lives)
     @Override
     public Expiry apply(Operation operation, Stamp stamp) {
         var rest =
-                operation instanceof Operation.Begin
-                        ? lives.without(stamp.seen()::contains)
-                        : lives.withoutSeen(stamp);
+                switch (operation) {
+                    case Operation.Begin() -> lives.without(stamp.seen()::contains);
+                    case Operation.Give _ -> withMarks(lives.withoutSeen(stamp), stamp.time());
+                    default -> lives.withoutSeen(stamp);
+                };
         var time = stamp.time().packed();
         var life =
                 switch (operation) {
@@ -379,6 +410,21 @@ public record Expiry(DotFun<Expiry.Life> lives)
                     case Operation.Leave(var until) -> new Life(Kind.LEFT, until, time, time);
                 };
         return new Expiry(life == null ? rest : rest.with(stamp.dot(), life));
+    }
+
+    /// An earlier mark stays beside a given life. In a state it is the only sign of a new value.
+    private DotFun<Life> withMarks(DotFun<Life> rest, HybridTime before) {
+        if (lives.isEmpty()
+                || lives instanceof DotFun.Entry<Life> only && only.value().kind() != Kind.BEGUN) {
+            return rest; // nearly always
+        }
+        var all = rest;
+        for (var entry : lives.entries()) {
+            if (entry.value().kind() == Kind.BEGUN && entry.value().given() < before.packed()) {
+                all = all.with(entry.dot(), entry.value());
+            }
+        }
+        return all;
     }
 
     private static long earlier(Optional<HybridTime> since, long time) {

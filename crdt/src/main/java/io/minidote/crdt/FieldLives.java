@@ -3,10 +3,12 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Adapts the operations on a map to the times to live of its strings.
 public record FieldLives(RecursiveResetMap map) {
@@ -128,6 +130,17 @@ public record FieldLives(RecursiveResetMap map) {
         return lives.lives().isEmpty() || lives.isOf(stamped, self)
                 ? Optional.of(say(name, new Expiry.Operation.Begin()))
                 : Optional.empty();
+    }
+
+    /// The expired strings whose life [ends before][Expiry#endsBefore] their value in another map.
+    public Stream<Bytes> endingBefore(
+            VectorClock mine, RecursiveResetMap other, VectorClock theirs, HybridTime now) {
+        var there = other.fields();
+        return map.over(now.millis(), mine)
+                .filter(name -> map.fields().string(name).exists())
+                .filter(name ->
+                        map.get(new Field<>(name, Expiry.TYPE))
+                                .endsBefore(mine, there.lives(name), there.string(name), theirs));
     }
 
     private static Operation say(Bytes name, Expiry.Operation life) {

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,14 @@ public record JsonDocument(Content content, Shortening shortening)
     @Override
     public JsonEffect underRules(JsonEffect effect, Stamp stamp, int level) {
         return Capability.TIMED_DOCUMENTS.isIn(level) ? content.timed(effect, stamp) : effect;
+    }
+
+    /// An assignment of the root drops all entries that it has seen.
+    @Override
+    public Optional<Predicate<JsonEffect>> undoes(JsonOperation operation) {
+        return operation instanceof JsonOperation.Assign(var place, _) && place.isRoot()
+                ? Optional.of(_ -> true)
+                : Optional.empty();
     }
 
     private static <T> Prepared<T> outcome(Supplier<Optional<T>> preparation) {

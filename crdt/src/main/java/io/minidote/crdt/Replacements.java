@@ -13,8 +13,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The replacements of a key's whole value that are not stable yet. Clients can't name this type.
 ///
@@ -26,7 +28,8 @@ import java.util.Optional;
 /// The replica's state applies the resets, because it has all objects of a key.
 ///
 /// A later replacement drops the records that it has seen. Its own resets have removed their
-/// content, and it beats each concurrent replacement that they would beat.
+/// content, and it beats each concurrent update that they would beat. A document beats fewer, so it
+/// drops only the records of documents.
 public record Replacements(DotFun<Replacements.Made> made)
         implements Crdt<Replacements, Replacements.Operation, Replacements.Operation> {
 
@@ -51,25 +54,30 @@ public record Replacements(DotFun<Replacements.Made> made)
         }
 
         /// The transaction has assigned the root of the key's document, in place of a value of any
-        /// type. It leaves no record: the root has a time. A replica that is behind adds a [Whole]
-        /// for a new key.
-        record Document() implements Operation {}
+        /// type. It keeps the time to live.
+        ///
+        /// @param isRecorded whether it leaves a record. The transaction decides that when it ends
+        record Document(boolean isRecorded) implements Operation {}
 
         Operation CLEAR = new Clear();
         Operation WHOLE = new Whole(List.of());
-        Operation DOCUMENT = new Document();
+        Operation DOCUMENT = new Document(false);
+        Operation RECORDED_DOCUMENT = new Document(true);
     }
 
     /// @param seen the events that its issuer had seen, if its resets need them
     /// @param undo empty once it has lost
-    public record Made(HybridTime time, VectorClock seen, List<Field.Effect<?, ?, ?>> undo)
+    /// @param isDocument whether it is a [Operation.Document], which removes no times to live and
+    ///   no other documents
+    public record Made(
+            HybridTime time, VectorClock seen, List<Field.Effect<?, ?, ?>> undo, boolean isDocument)
             implements Weighed {
 
         private static final int RESET_WEIGHT = 64;
         private static final int ORIGIN_WEIGHT = 12;
 
         private Made lost() {
-            return new Made(time, VectorClock.EMPTY, List.of());
+            return new Made(time, VectorClock.EMPTY, List.of(), isDocument);
         }
 
         /// Whether it has written an object of this type, and has not lost.
@@ -77,9 +85,14 @@ public record Replacements(DotFun<Replacements.Made> made)
             return undo.stream().anyMatch(reset -> reset.field().type() == type);
         }
 
+        /// Whether it removes an older replacement. Two documents decide by their roots.
+        public boolean undoes(Made older) {
+            return !isDocument || older.undo.size() > 1 || !older.has(JsonDocument.TYPE);
+        }
+
         @Override
         public long weight() {
-            return Weighed.object(12)
+            return Weighed.object(13)
                     + (long) ORIGIN_WEIGHT * seen.replicas().size()
                     + (long) RESET_WEIGHT * undo.size();
         }
@@ -99,50 +112,77 @@ public record Replacements(DotFun<Replacements.Made> made)
     /// ever. So it gets the last dot of the loser's content. Each reset that has seen the loser
     /// reaches further, and takes its place.
     public static Stamp undoing(
-            DataType<?, ?, ?> type, DotFun.Entry<Made> loser, DotFun.Entry<Made> winner) {
+            Field.Effect<?, ?, ?> reset, DotFun.Entry<Made> loser, DotFun.Entry<Made> winner) {
         var last = new Dot(loser.replica(), Math.max(1, loser.counter() - 1));
-        var dot = type == ResettableCounter.TYPE || type == HyperLogLog.TYPE ? last : winner.dot();
+        var dot = part(reset, true) == null ? winner.dot() : last;
         return new Stamp(dot, dot, loser.value().seen().with(last), winner.value().time());
     }
 
-    /// The part of a reset that can undo a replacement. It names no totals inside a collection, so
-    /// the increments of elements survive, as concurrent ones do. The reset of a `set_2p` would
-    /// also remove equal elements of the winner, for ever.
-    public static Optional<Field.Effect<?, ?, ?>> undo(Field.Effect<?, ?, ?> reset) {
-        return Optional.ofNullable(
-                switch (reset.effect()) {
-                    case TwoPhaseSet.Operation _ -> null;
-                    case ResettableCounter.Effect _, HyperLogLog.Effect _ -> reset;
-                    case ScoredSet.Effect.Reset _ ->
-                            unnamed(ScoredSet.TYPE, new ScoredSet.Effect.Reset(List.of()));
-                    case RecursiveResetMap.Effect.ClearWithLives(var named) ->
-                            unnamed(
+    /// The parts of a reset that can undo a replacement. Counters have their own, because their
+    /// [stamp][#undoing] differs.
+    public static List<Field.Effect<?, ?, ?>> undo(Field.Effect<?, ?, ?> reset) {
+        return Stream.of(false, true)
+                .<Field.Effect<?, ?, ?>>mapMulti((ofCounters, parts) -> {
+                    var part = part(reset, ofCounters);
+                    if (part != null) {
+                        parts.accept(part);
+                    }
+                })
+                .toList();
+    }
+
+    /// Names no increments of strings and scores: a copy assigns these values, and their increments
+    /// survive as concurrent ones do. The reset of a `set_2p` would also remove equal elements of
+    /// the winner, for ever.
+    ///
+    /// @param ofCounters whether the counters and HyperLogLogs are wanted, or all other objects
+    private static Field.@Nullable Effect<?, ?, ?> part(
+            Field.Effect<?, ?, ?> reset, boolean ofCounters) {
+        var name = reset.field().key();
+        return switch (reset.effect()) {
+            case ResettableCounter.Effect _, HyperLogLog.Effect _ -> ofCounters ? reset : null;
+            case RecursiveResetMap.Effect.Remove(var named) -> removal(name, named, ofCounters);
+            case RecursiveResetMap.Effect.ClearWithLives(var named) ->
+                    ofCounters
+                            ? removal(name, named, true)
+                            : effect(
+                                    name,
                                     RecursiveResetMap.TYPE,
                                     new RecursiveResetMap.Effect.ClearWithLives(
-                                            named.stream()
-                                                    .filter(it -> !namesTotals(it))
-                                                    .toList()));
-                    default -> namesTotals(reset) ? null : reset;
-                });
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Field.Effect<?, ?, ?> unnamed(
-            DataType<S, O, E> type, E reset) {
-        return new Field.Effect<>(new Field<>(Bytes.EMPTY, type), reset);
-    }
-
-    private static boolean namesTotals(Field.Effect<?, ?, ?> reset) {
-        return switch (reset.effect()) {
-            case ResettableCounter.Effect _, HyperLogLog.Effect _ -> true;
-            case StringValue.Effect.Reset string -> !string.seen().isEmpty();
-            case ScoredSet.Effect.Reset(var members) ->
-                    members.stream().anyMatch(member -> !member.increases().isEmpty());
-            case RecursiveResetMap.Effect.Remove(var named) ->
-                    named.stream().anyMatch(Replacements::namesTotals);
-            case RecursiveResetMap.Effect.ClearWithLives(var named) ->
-                    named.stream().anyMatch(Replacements::namesTotals);
-            default -> false;
+                                            parts(named, false)));
+            case Object _ when ofCounters -> null;
+            case TwoPhaseSet.Operation _ -> null;
+            case ScoredSet.Effect.Reset _ ->
+                    effect(name, ScoredSet.TYPE, new ScoredSet.Effect.Reset(List.of()));
+            case StringValue.Effect.Reset _ ->
+                    effect(name, StringValue.TYPE, new StringValue.Effect.Reset(List.of()));
+            default -> reset;
         };
+    }
+
+    private static Field.@Nullable Effect<?, ?, ?> removal(
+            Bytes name, List<Field.Effect<?, ?, ?>> resets, boolean ofCounters) {
+        var parts = parts(resets, ofCounters);
+        return parts.isEmpty()
+                ? null
+                : effect(name, RecursiveResetMap.TYPE, new RecursiveResetMap.Effect.Remove(parts));
+    }
+
+    private static List<Field.Effect<?, ?, ?>> parts(
+            List<Field.Effect<?, ?, ?>> resets, boolean ofCounters) {
+        var parts = new ArrayList<Field.Effect<?, ?, ?>>();
+        for (var reset : resets) {
+            var part = part(reset, ofCounters);
+            if (part != null) {
+                parts.add(part);
+            }
+        }
+        return parts;
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Field.Effect<?, ?, ?> effect(
+            Bytes name, DataType<S, O, E> type, E reset) {
+        return new Field.Effect<>(new Field<>(name, type), reset);
     }
 
     /// The same after the resets of a replacement were applied.
@@ -157,13 +197,21 @@ public record Replacements(DotFun<Replacements.Made> made)
 
     @Override
     public Replacements apply(Operation effect, Stamp stamp) {
-        if (!(effect instanceof Operation.Whole(var undo))) {
+        var isDocument = effect.equals(Operation.RECORDED_DOCUMENT);
+        if (!isDocument && !(effect instanceof Operation.Whole)) {
             return this;
         }
-        var added = new Made(stamp.time(), undo.isEmpty() ? VectorClock.EMPTY : stamp.seen(), undo);
+        var undo =
+                effect instanceof Operation.Whole whole
+                        ? whole.undo()
+                        : List.<Field.Effect<?, ?, ?>>of();
+        var seen = undo.isEmpty() ? VectorClock.EMPTY : stamp.seen();
+        var added = new Made(stamp.time(), seen, undo, isDocument);
         var rest = made;
         for (var other : made.entries()) {
-            if (stamp.saw(other.dot()) && !isNewer(other, stamp.time(), stamp.dot().replica())) {
+            if (stamp.saw(other.dot())
+                    && !isNewer(other, stamp.time(), stamp.dot().replica())
+                    && (!isDocument || other.value().isDocument())) {
                 rest = rest.without(other.dot()::equals);
             }
         }
@@ -212,6 +260,7 @@ public record Replacements(DotFun<Replacements.Made> made)
 
         private static final int WHOLE = 1;
         private static final int DOCUMENT = 2;
+        private static final int RECORDED_DOCUMENT = 3;
 
         Type() {
             super(
@@ -257,15 +306,16 @@ public record Replacements(DotFun<Replacements.Made> made)
                 out.writeByte(WHOLE);
                 writeResets(undo, out);
             } else {
-                out.writeByte(DOCUMENT);
+                out.writeByte(effect.equals(Operation.DOCUMENT) ? DOCUMENT : RECORDED_DOCUMENT);
             }
         }
 
         @Override
         public Operation readEffect(CausalReader in) {
-            return Codes.readKind(in, DOCUMENT) == WHOLE
+            var kind = Codes.readKind(in, RECORDED_DOCUMENT);
+            return kind == WHOLE
                     ? new Operation.Whole(readResets(in))
-                    : Operation.DOCUMENT;
+                    : new Operation.Document(kind == RECORDED_DOCUMENT);
         }
 
         @Override
@@ -276,13 +326,21 @@ public record Replacements(DotFun<Replacements.Made> made)
                         out.writeTime(made.time());
                         out.writeClock(made.seen());
                         writeResets(made.undo(), out);
+                        out.writeBoolean(made.isDocument());
                     });
         }
 
         @Override
         public Replacements readState(CausalReader in) {
             return new Replacements(
-                    DotFun.read(in, _ -> new Made(in.readTime(), in.readClock(), readResets(in))));
+                    DotFun.read(
+                            in,
+                            _ ->
+                                    new Made(
+                                            in.readTime(),
+                                            in.readClock(),
+                                            readResets(in),
+                                            in.readBoolean())));
         }
 
         private static void writeResets(List<Field.Effect<?, ?, ?>> resets, CausalWriter out) {

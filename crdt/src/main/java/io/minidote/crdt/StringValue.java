@@ -59,7 +59,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
     /// An assignment takes in each edit of its own transaction at once up to this length, and each
     /// costs a copy. The others wait for [Operation.Amend].
-    public static final int LONGEST_AMENDED = 4_096;
+    static final int LONGEST_AMENDED = 4_096;
 
     public sealed interface Operation
             permits Operation.Assign,
@@ -80,7 +80,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         record Reset() implements Operation {}
 
         /// Makes the edits of a transaction a part of its assignment, by one copy. The transaction
-        /// adds it when it ends.
+        /// adds it when it ends, from format level 8 on.
         record Amend() implements Operation {}
     }
 
@@ -139,21 +139,12 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                     exists()
                             ? Prepared.as(new Effect.Reset(adjusted.totals().seen()))
                             : Prepared.nothing();
-            case Operation.Amend() -> Prepared.nothing();
+            case Operation.Amend() -> Prepared.as(new Effect.Amend());
             case Edit edit ->
                     edit.isEmpty()
                             ? Prepared.nothing()
                             : edit(edit, edits.nextRank(), adjusted.totals().bases(), false);
         };
-    }
-
-    @Override
-    public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
-        return operation instanceof Operation.Amend
-                        && !edits.isEmpty()
-                        && Capability.TIMED_EDITS.isIn(level)
-                ? Prepared.as(new Effect.Amend())
-                : prepare(operation, self);
     }
 
     @Override
@@ -291,7 +282,15 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 : with(own, Editing.apply(bytes, edit), edits);
     }
 
-    /// The same for all edits of the transaction that have waited.
+    /// Whether edits of a transaction wait for [Operation.Amend].
+    ///
+    /// @param stamp follows its changes so far
+    public boolean awaitsAmend(Stamp stamp) {
+        var own = amendable(stamp);
+        return own != null && edits.hasFrom(own.dot());
+    }
+
+    /// Makes all these edits a part of the assignment.
     private StringValue amended(Stamp stamp) {
         var own = amendable(stamp);
         if (own == null || !edits.hasFrom(own.dot())) {

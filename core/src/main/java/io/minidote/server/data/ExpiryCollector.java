@@ -42,6 +42,7 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -250,10 +251,39 @@ public final class ExpiryCollector implements ExpiredKeys {
         }
         var beaten = NewValues.beatenByDocuments(data.state, tagged, this::mayEmpty);
         if (!beaten.isEmpty()) {
-            var removals = new DueChanges<>(Work.DECIDE, beaten, TransactionBuilder::giveWay);
-            isWhole &= issuer.commit(removals) == beaten.size();
+            isWhole &= giveWay(beaten) == beaten.size();
         }
         return isWhole || data.fits(settings.limits().transactionBytes());
+    }
+
+    /// The same for the new values in a state, between the slices of its merge. Content stays if
+    /// the log has no room.
+    public void makeWayFor(NewValues.Displaced displaced) {
+        var expired = displaced.expired().stream().filter(it -> mayEmpty(it.location())).toList();
+        inBatches(
+                expired,
+                some -> {
+                    var removed = remove(some);
+                    count(some.subList(0, removed));
+                    return removed;
+                });
+        inBatches(
+                displaced.losers().stream().filter(it -> mayEmpty(it.location())).toList(),
+                this::giveWay);
+    }
+
+    /// @param commit returns the number of the first items that it has handled
+    private <T> void inBatches(List<T> items, ToIntFunction<List<T>> commit) {
+        var most = settings.expiring().keys();
+        for (var from = 0; from < items.size(); ) {
+            var some = items.subList(from, from + Math.min(most, items.size() - from));
+            var done = commit.applyAsInt(some);
+            from += done > 0 ? done : some.size();
+        }
+    }
+
+    private int giveWay(List<NewValues.Loser> losers) {
+        return issuer.commit(new DueChanges<>(Work.DECIDE, losers, TransactionBuilder::giveWay));
     }
 
     /// @return the number of the first ones that were removed

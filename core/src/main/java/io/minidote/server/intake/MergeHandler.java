@@ -12,6 +12,7 @@ import io.minidote.replica.MergePlan.TooLarge;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Evictor;
+import io.minidote.server.data.ExpiryCollector;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.Merges;
 import io.minidote.server.data.ReplicaOutput;
@@ -83,6 +84,7 @@ public final class MergeHandler {
     private final FalseHistories histories;
     private final Admissions admissions;
     private final Evictor evictor;
+    private final ExpiryCollector expiries;
     private final RemoteApplier remoteApplier;
 
     private @Nullable Merging merging;
@@ -125,6 +127,7 @@ public final class MergeHandler {
             HistoryConflicts conflicts,
             Admissions admissions,
             Evictor evictor,
+            ExpiryCollector expiries,
             HeldOrigins heldOrigins,
             Accusations accusations,
             FalseHistories histories,
@@ -144,6 +147,7 @@ public final class MergeHandler {
         this.conflicts = conflicts;
         this.admissions = admissions;
         this.evictor = evictor;
+        this.expiries = expiries;
         this.heldOrigins = heldOrigins;
         this.accusations = accusations;
         this.histories = histories;
@@ -304,6 +308,7 @@ public final class MergeHandler {
                 current.merge.all(data.delivered());
             } else {
                 current.merge.mayPass = resources.shortage()::mayPass;
+                current.merge.now = time.expiry();
                 isComplete =
                         current.merge.slice(
                                 data.delivered(), budget, current.drafts ? objects::add : _ -> {});
@@ -320,6 +325,8 @@ public final class MergeHandler {
         }
         if (isComplete) {
             adopt(current, !isFirst);
+        } else {
+            expiries.makeWayFor(current.merge.displaced());
         }
     }
 

@@ -88,6 +88,16 @@ public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shorten
         return shortening == null && !FewElements.anyMatch(changes, change -> !removes(change));
     }
 
+    /// Whether it assigns the whole document without a condition.
+    public boolean assignsRoot() {
+        return FewElements.anyMatch(
+                changes,
+                change ->
+                        change instanceof Assign(var path, _, var kind, _)
+                                && path.isEmpty()
+                                && kind == Assign.Kind.PLAIN);
+    }
+
     public boolean hasPatches() {
         return FewElements.anyMatch(changes, change -> change instanceof Assign it && it.isPatch());
     }

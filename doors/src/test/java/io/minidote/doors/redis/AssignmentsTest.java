@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A replacement of a whole value is an assignment, for all types and commands. The cases of a test
@@ -87,6 +89,9 @@ class AssignmentsTest {
     private RespClient a;
     private RespClient b;
 
+    /// Whether the sites get each other's updates only as whole states.
+    private boolean isTransferred;
+
     @BeforeEach
     void open() throws IOException {
         replicas.stopTime();
@@ -136,8 +141,12 @@ class AssignmentsTest {
     }
 
     private void heal() {
+        if (isTransferred) {
+            replicas.nodes().forEach(DoorNode::prune);
+        }
         replicas.reconnect();
         pass(4_000);
+        assertThat(replicas.node("a").fetchedStates() > 0).isEqualTo(isTransferred);
         var view = replicas.node("a").view();
         for (var node : replicas.nodes()) {
             assertThat(Digest.of(node.view(), view.clock()))
@@ -236,6 +245,70 @@ class AssignmentsTest {
         newerWins(older, newer, true);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDocumentThatReplacesAnotherWinsWithoutTheLifeOfTheLoser(boolean asState)
+            throws IOException {
+        isTransferred = asState;
+        var older = new ArrayList<>(kinds());
+        older.add(new Way(STRING, "SET $k $v EX 500"));
+        older.add(new Way(LIST, "EXPIRE $s 500; RENAME $s $k"));
+        for (var i = 0; i < older.size(); i++) {
+            var _ = run(a, JSON.add, "k" + i, 3);
+        }
+        var _ = run(a, "JSON.SET expiring $ 3; JSON.SET added $ 3", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "EXPIRE expiring 500; RPUSH l 1; RENAME l added; RPUSH added x", "", 0);
+        pass(1_000);
+        var _ = run(b, "JSON.SET expiring $ 2; JSON.SET added $ 2", "", 0);
+        newerWins(older, Collections.nCopies(older.size(), STORES.get(2)), true);
+        for (var i = 0; i < older.size(); i++) {
+            softly.assertThat(b.ask("TTL", "k" + i)).as("%s", older.get(i)).isEqualTo(":-1");
+        }
+        softly.assertThat(b.ask("TTL", "expiring")).startsWith(":4");
+        var _ = run(a, "RPUSH x x", "", 0);
+        allShow(LIST, "added", read(a, LIST, "x"), "an add after the loser");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theCountersInACopiedMapLoseWithIt(boolean asState) throws IOException {
+        var update = "MINIDOTE.UPDATE 0 map_rr $k update ";
+        var map =
+                new Type(
+                        String.join(
+                                "; ",
+                                update + "n counter_pn increment $v",
+                                update + "h hyperloglog add $v",
+                                update + "m map_rr update n$v counter_pn increment $v",
+                                update + "m map_rr update s set_aw add $v"),
+                        "MINIDOTE.READ 0 map_rr $k");
+        var ways = COPIES.stream().map(it -> new Way(map, it)).toList();
+        isTransferred = asState;
+        newerWins(ways, ways, true);
+        var _ = run(a, update + "n counter_pn increment 5; DEL k1", "k0", 0);
+        pass(1_000);
+        assertThat(read(b, map, "k0")).contains("7");
+        assertThat(b.ask("EXISTS", "k1")).isEqualTo(":0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"map_rr $k update", "map_go $k update m map_rr update"})
+    void theEditsOfALongStringInAMapLoseWithItsAssignment(String path) throws IOException {
+        var update = "MINIDOTE.UPDATE 0 " + path + " f string ";
+        var map = new Type("", "MINIDOTE.READ 0 " + path.substring(0, path.indexOf(" update")));
+        var commands =
+                "MULTI; %sassign $v%s; %sappend $v; EXEC"
+                        .formatted(update, "x".repeat(5_000), update);
+        replicas.isolate("a");
+        var _ = run(a, commands, "k", 1);
+        pass(100);
+        var _ = run(b, commands, "k", 2);
+        var expected = read(b, map, "k");
+        heal();
+        allShow(map, "k", expected, path);
+    }
+
     @Test
     void addsAndIncrementsSurviveAtTheSiteThatLoses() throws IOException {
         var ways = ways().stream().filter(it -> it.type != STRING && it.type != JSON).toList();
@@ -293,6 +366,21 @@ class AssignmentsTest {
             }
         }
         newerWins(older, newer, true);
+    }
+
+    @Test
+    void theUpdatesOfATransactionWinOrLoseWithItsDocument() throws IOException {
+        var updated =
+                new Way(
+                        JSON,
+                        "MULTI; JSON.SET $k $ {\"l\":[],\"s\":\"\"}; JSON.ARRAPPEND $k $.l $v; "
+                                + "JSON.STRAPPEND $k $.s \"$v\"; JSON.SET $k $.m$v 1; EXEC");
+        var copied = new Way(JSON, "MULTI; RENAME $s $k; JSON.ARRAPPEND $k $ $v; EXEC");
+        var saved = STORES.get(2);
+        newerWins(
+                List.of(updated, updated, saved, copied),
+                List.of(updated, new Way(JSON, "JSON.SET $k $ {\"l\":[]}"), updated, saved),
+                true);
     }
 
     @Test
@@ -393,8 +481,10 @@ class AssignmentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 20_000})
-    void aTimeToLiveEndsNoValueThatIsAssignedAfterIt(int further) throws IOException {
+    @CsvSource({"0, false", "20000, false", "0, true"})
+    void aTimeToLiveEndsNoValueThatIsAssignedAfterIt(int further, boolean asState)
+            throws IOException {
+        isTransferred = asState;
         var ways = new ArrayList<>(ways());
         TYPES.forEach(type -> ways.add(new Way(type, "DEL $k; " + type.add)));
         TYPES.forEach(type -> ways.add(new Way(type, "MULTI; DEL $k; " + type.add + "; EXEC")));
@@ -410,8 +500,10 @@ class AssignmentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 20_000})
-    void aValueThatIsCreatedAfterTheEndOfAnotherStaysAlone(int further) throws IOException {
+    @CsvSource({"0, false", "20000, false", "0, true"})
+    void aValueThatIsCreatedAfterTheEndOfAnotherStaysAlone(int further, boolean asState)
+            throws IOException {
+        isTransferred = asState;
         var ways = new ArrayList<Way>();
         replicas.isolate("a");
         for (var ended : TYPES) {
@@ -420,14 +512,17 @@ class AssignmentsTest {
                     var _ = run(a, ended.add + "; PEXPIRE $k 800", "k" + ways.size(), 1);
                     ways.add(new Way(type, "MULTI; " + type.add + own + "; EXEC"));
                 }
+                var _ = run(a, ended.add + "; PEXPIRE $k 800", "k" + ways.size(), 1);
+                ways.add(new Way(type, type.add + "; EXPIRE $k 900"));
             }
         }
         staysAfterTheDeadline(ways, further);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 20_000})
-    void theSameHoldsForFields(int further) throws IOException {
+    @CsvSource({"0, false", "20000, false", "0, true"})
+    void theSameHoldsForFields(int further, boolean asState) throws IOException {
+        isTransferred = asState;
         var creating = List.of("HSET $k f $v", "HINCRBY $k f $v", "HINCRBYFLOAT $k f $v");
         var ways = new ArrayList<Way>();
         for (var i = 0; i < 20; i++) {
@@ -460,6 +555,19 @@ class AssignmentsTest {
         for (var i = 0; i < ways.size(); i++) {
             allShow(ways.get(i).type, "k" + i, expected.get(i), i + " " + ways.get(i));
         }
+    }
+
+    @Test
+    void aStateKeepsContentWhoseLifeWasExtendedInTime() throws IOException {
+        var _ = run(a, "SADD k x", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "PEXPIRE k 800", "", 0);
+        var _ = run(b, "EXPIRE k 500", "", 0);
+        pass(1_000);
+        var _ = run(b, "MINIDOTE.UPDATE 0 register_lww k assign v", "", 0);
+        isTransferred = true;
+        heal();
+        assertThat(b.ask("MINIDOTE.READ", "0", "set_aw", "k")).contains("x");
     }
 
     @Test

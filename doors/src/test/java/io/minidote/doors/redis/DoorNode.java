@@ -55,7 +55,9 @@ final class DoorNode implements ReplicaAccess {
     /// The commands that doors have forwarded.
     final List<Bytes> forwarded = new CopyOnWriteArrayList<>();
 
-    private final Replica replica;
+    private final Settings settings;
+    private Replica replica;
+    private SavedState snapshot;
     private final Eviction eviction;
     private final List<Frame> log = new ArrayList<>();
     private long appended;
@@ -83,7 +85,8 @@ final class DoorNode implements ReplicaAccess {
     DoorNode(Replicas replicas, String name, List<String> peers, SavedState saved) {
         this.replicas = replicas;
         self = new ReplicaId(name, 1);
-        var settings =
+        snapshot = saved;
+        settings =
                 Settings.of(peers, 7)
                         .with(new MemoryLimit(Replicas.MEMORY, Replicas.MEMORY))
                         .with(replicas.release)
@@ -123,6 +126,24 @@ final class DoorNode implements ReplicaAccess {
     List<LostWrite> lost() {
         synchronized (replicas) {
             return replica.status().lost().latest();
+        }
+    }
+
+    /// Starts again from a snapshot and without a log, so peers that lack updates need a state.
+    void prune() {
+        synchronized (replicas) {
+            replicas.run(this, new Input.Capture());
+            adopted = snapshot.view().clock();
+            appended = snapshot.appends();
+            log.clear();
+            replica = new Replica(self, settings, snapshot);
+            emptyDisk();
+        }
+    }
+
+    long fetchedStates() {
+        synchronized (replicas) {
+            return replica.status().states().fetched();
         }
     }
 
@@ -466,6 +487,7 @@ final class DoorNode implements ReplicaAccess {
                     replicas.enqueue(this, new Input.Persisted(appended));
                 }
                 case Action.Draft(var slice, _) -> replicas.enqueue(this, new Input.Drafted(slice));
+                case Action.Save(var saved) -> snapshot = saved;
                 case Action.Propose propose -> replicas.propose(propose);
                 case Action.KeepLog _,
                         Action.StoreReports _,
@@ -477,7 +499,6 @@ final class DoorNode implements ReplicaAccess {
                         Action.OfFailover _,
                         Action.Hash _,
                         Action.Reply _,
-                        Action.Save _,
                         Action.Note _,
                         Action.MergeInPlace _,
                         Action.Renew _,
