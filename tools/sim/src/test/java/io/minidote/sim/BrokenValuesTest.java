@@ -18,6 +18,9 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.Replacements;
+import io.minidote.crdt.StreamEffect;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -27,6 +30,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.Writing;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.random.ChosenIds;
 import io.minidote.sim.workload.Cart;
 import io.minidote.sim.workload.Contested;
 import io.minidote.sim.workload.Stock;
@@ -289,6 +293,48 @@ class BrokenValuesTest {
                                     }
                                     return change.on(writing);
                                 }));
+    }
+
+    @Test
+    void aDocumentReplacesNoValueOfAnotherType() {
+        checker("right values")
+                .withOnly(Feature.WHOLE_COPIES, Feature.MANY_SESSIONS, Feature.CUTS)
+                .within(20)
+                .notices(
+                        updating(_ ->
+                                (writing, change) ->
+                                        change.operation().equals(Replacements.Operation.DOCUMENT)
+                                                ? Prepared.nothing()
+                                                : change.on(writing)));
+    }
+
+    /// A view hides the entries of an id that several have.
+    @Test
+    void entriesWithEqualIdsAreNotShown() {
+        checker("right values")
+                .withOnly(Feature.WHOLE_COPIES, Feature.MANY_SESSIONS, Feature.CUTS)
+                .within(20)
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return publishing(
+                                                actions, BrokenValuesTest::withoutEqualIds);
+                                    }
+                                }));
+    }
+
+    private static View withoutEqualIds(View view) {
+        var stream = view.read(ChosenIds.KEY);
+        var last = stream.all(stream.lastId());
+        if (last.size() < 2) {
+            return view;
+        }
+        var dot = last.getFirst().dot().plus(1);
+        var stamp = new Stamp(dot, dot, view.clock(), view.time());
+        var removal = new StreamEffect.Delete(List.of(stream.lastId()));
+        return with(view, ChosenIds.KEY, stream.apply(removal, stamp));
     }
 
     /// Every third update is acknowledged, but its changes to the random keys are dropped.

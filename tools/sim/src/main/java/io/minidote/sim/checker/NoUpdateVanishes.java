@@ -124,7 +124,11 @@ final class NoUpdateVanishes extends Checker {
     private void note(Stamp stamp, List<Object> path, JsonValue value, boolean isPart) {
         var dot = stamp.dot();
         if (value.kind() == JsonValue.Kind.STRING) {
-            updates.add(new Update(dot, stamp.time(), path, value.string().text(), isPart));
+            // An assignment of the root includes the appends of its transaction.
+            WORD.matcher(value.string().text())
+                    .results()
+                    .forEach(word ->
+                            updates.add(new Update(dot, stamp.time(), path, word.group(), isPart)));
         }
         var isObject = value.kind() == JsonValue.Kind.OBJECT;
         for (var each = value.children(); each.next(); ) {

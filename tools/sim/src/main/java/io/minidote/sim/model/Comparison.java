@@ -17,6 +17,7 @@ record Comparison(ReplicaId at, View view, Reader reader, Removals removals) {
     void of(Place key) {
         var types = new LinkedHashSet<>(key.types());
         types.addAll(view.types(key.location.bucket(), key.location.key()));
+        key.wholeValues.judgeDocuments(key, reader, removals);
         var hasEnded = reader.hasEnded(key);
         if (hasEnded) {
             key.wholeValues.judgeEnd(key, reader, removals);

@@ -78,10 +78,19 @@ public record Execution(
                                         && each.effect().getClass() == effect.getClass());
     }
 
-    /// The number of its effects in a transaction. Several leaders may have used the same dot.
+    /// The number of its effects in a transaction, less that of the objects which only it changes.
+    /// Several leaders may have used the same dot.
     long likeness(List<Effect<?, ?, ?>> logged) {
-        return steps.stream()
-                .filter(step -> logged.stream().anyMatch(it -> it.effect().equals(step.effect)))
-                .count();
+        var common =
+                steps.stream()
+                        .filter(step ->
+                                logged.stream().anyMatch(it -> it.effect().equals(step.effect)));
+        var missing =
+                steps.stream()
+                        .filter(step -> step.effect != null)
+                        .map(Step::key)
+                        .distinct()
+                        .filter(key -> logged.stream().noneMatch(it -> it.key().equals(key)));
+        return common.count() - missing.count();
     }
 }

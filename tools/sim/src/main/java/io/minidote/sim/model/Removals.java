@@ -153,7 +153,8 @@ public final class Removals {
     /// Judges the removal of an object by a replica, before it enters the model.
     void judge(Commit commit, Place place, DataType<?, ?, ?> type) {
         commit.expiries.set(commit.changes.size());
-        if (isEvictable.test(place.location.bucket())) {
+        if (isEvictable.test(place.location.bucket())
+                || place.key().wholeValues.givesWay(commit, place.key(), type)) {
             return;
         }
         var before = new Reader(commit.before(), Reader.BEFORE_ALL);

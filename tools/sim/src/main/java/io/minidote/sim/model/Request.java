@@ -11,6 +11,7 @@ import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.Replacements;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.transaction.Effect;
 import java.util.ArrayList;
@@ -82,13 +83,25 @@ final class Request {
     /// An interactive transaction can't undo its replacement if its replica has changed the key
     /// meanwhile. Only its log tells whether the replica saw such a change.
     private void addWholeValue(List<Execution.Step> steps, List<Effect<?, ?, ?>> logged) {
+        var effects = logged.stream().<Object>map(Effect::effect).toList();
         if (steps.stream().anyMatch(it -> it.operation() instanceof Replacements.Operation.Whole)) {
             key.wholeValues.replaced(
                     commit,
-                    !execution.isInteractive()
-                            || logged.stream()
-                                    .noneMatch(it ->
-                                            it.effect().equals(Replacements.Operation.WHOLE)));
+                    !execution.isInteractive() || !effects.contains(Replacements.Operation.WHOLE),
+                    key.types().stream()
+                            .filter(it -> reader.has(key, it, Expected::mustExist))
+                            .toList()
+                            .equals(List.of(JsonDocument.TYPE)));
+        } else if (steps.stream()
+                .anyMatch(it -> it.operation() instanceof Replacements.Operation.Document)) {
+            key.wholeValues.savedDocument(commit, execution.now(), effects);
+        }
+        var changes = effects.stream().filter(JsonEffect.class::isInstance).toList();
+        if (changes.size() > 1
+                && changes.stream().anyMatch(it -> ((JsonEffect) it).assignsRoot())
+                && reader.has(key, JsonDocument.TYPE, Expected::mustExist)
+                && !removals.isUnopposed(commit)) {
+            throw mismatch(key, "%s has updates that would outlast its document", commit);
         }
         if (!steps.getFirst().sawContent()
                 && hasChangedContent

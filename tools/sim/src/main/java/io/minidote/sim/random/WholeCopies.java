@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Loads, copies and renames whole collections at the keys of the [Workload], whose other updates
-/// are concurrent with them at the source and at the destination. It also changes the
-/// [ReplacedKey].
+/// are concurrent with them at the source and at the destination. It also changes the [ReplacedKey]
+/// and the stream with [ChosenIds].
 public final class WholeCopies {
 
     private static final List<DataType<?, ?, ?>> TYPES =
@@ -48,6 +48,8 @@ public final class WholeCopies {
                 change(writing, chance.pick(TYPES), refusals);
             } else if (chance.percent(25)) {
                 new ReplacedKey(writing, chance, refusals).change();
+            } else if (chance.percent(15)) {
+                update(writing, ChosenIds.KEY, List.of(ChosenIds.next(writing, chance)), refusals);
             }
             return refusals.isEmpty()
                     ? last.on(writing)
