@@ -13,6 +13,7 @@ import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.SlowLinks;
 import io.minidote.node.Setting;
+import io.minidote.scope.FirstGrants;
 import io.minidote.storage.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -281,7 +282,7 @@ final class ClusterCommand implements Callable<Integer> {
 
     private void checkEdges() {
         if (edges != 0 && shards != null) {
-            throw misuse("an edge holds all data; leave out --edges or --shards");
+            throw misuse("a database with shards has no edges; leave out --edges or --shards");
         }
         if (edges < 0 || edges > MOST_NODES - nodes) {
             throw misuse(
@@ -388,6 +389,9 @@ final class ClusterCommand implements Callable<Integer> {
         var settings = new ArrayList<String>();
         if (faults || edges > 0) {
             settings.add("--test-faults");
+        }
+        if (edges > 0) {
+            settings.add("--edge-grants=" + FirstGrants.OPEN);
         }
         if (near != null) {
             settings.add("--peer-near=" + near);

@@ -1,6 +1,7 @@
 package io.minidote.cli;
 
 import io.minidote.cli.init.ClusterFolder;
+import io.minidote.cli.init.EdgeGrants;
 import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,9 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -27,7 +30,7 @@ import picocli.CommandLine.Spec;
             "  minidote init --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3 shop",
             "  minidote init --nodes a@10.0.0.1/berlin,b@10.1.0.1/paris shop",
             "  minidote init --nodes d@db4.example.org shop",
-            "  minidote init --edges shop17,shop18 shop",
+            "  minidote init --edges shop17,shop18 --read 'product:*' shop",
             "  minidote init --edges till1@192.168.1.11/shop19,till2@192.168.1.12/shop19 shop",
             "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial",
             "  minidote init --from shop --shards 3 shop2"
@@ -51,10 +54,22 @@ final class InitCommand implements Callable<Integer> {
             names = "--edges",
             paramLabel = "LIST",
             description =
-                    "Edges as NAME[@HOST[:PEERS[:REDIS[:HTTP]]]][/SITE], with commas between. An edge holds all data,"
+                    "Edges as NAME[@HOST[:PEERS[:REDIS[:HTTP]]]][/SITE], with commas between. An edge"
                             + " dials out, and works offline. HOST is its address for clients and for the edges of"
                             + " its site (default: loopback). No other node's folder changes.")
     private List<String> edges = new ArrayList<>();
+
+    @ArgGroup(
+            exclusive = false,
+            heading =
+                    "%nThe scope of the edges. Without --write or --all they get the keys and channels NAME:*,%nor SITE:* at a site:%n")
+    private ScopeOptions scope = new ScopeOptions();
+
+    @Option(
+            names = "--offline",
+            description =
+                    "Call no hub to grant the scope of an edge, and print the command instead.")
+    private boolean offline;
 
     @Option(
             names = "--shards",
@@ -80,7 +95,12 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        new ClusterFolder(folder, spec.commandLine().getOut())
+        var granted = scope.words(spec.commandLine());
+        if (!granted.isEmpty() && edges.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "a scope belongs to edges: name them by --edges");
+        }
+        new ClusterFolder(folder, new EdgeGrants(granted, offline), spec.commandLine().getOut())
                 .write(
                         String.join(",", nodes),
                         edges.isEmpty() ? Optional.empty() : Optional.of(String.join(",", edges)),

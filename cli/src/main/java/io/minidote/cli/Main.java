@@ -69,6 +69,7 @@ public final class Main implements Runnable, Environment {
                     Departures.LeaveCommand.class,
                     ForgetCommand.class,
                     StrongCommand.class,
+                    GrantCommand.class,
                     ExpelCommand.class,
                     AdminCommand.class,
                     BackupCommand.class,

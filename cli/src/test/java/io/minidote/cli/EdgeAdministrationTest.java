@@ -40,7 +40,7 @@ class EdgeAdministrationTest {
     static void start() throws IOException {
         var ports = FreePorts.find(2);
         var nodes = "a@127.0.0.1:" + ports.get(0);
-        hub = serve("a", ports.get(0), Map.of("found", "true"));
+        hub = serve("a", ports.get(0), Map.of("found", "true", "edge.grants", "x all"));
         awaitServing(hub);
         var settings = new TreeMap<>(Map.of("node.role", "edge", "nodes", nodes));
         try (var first = serve("x", ports.get(1), settings)) {
@@ -110,6 +110,7 @@ class EdgeAdministrationTest {
                 "FT.DROPINDEX|products",
                 "MINIDOTE.CLEAR|0|kept",
                 "MINIDOTE.INGEST|take",
+                "MINIDOTE.ADMIN|grant|set|x|all",
                 "MINIDOTE.ADMIN|hold-level",
                 "MINIDOTE.ADMIN|release-level"
             })

@@ -135,6 +135,7 @@ class EdgeBehindNatTest {
         var tls = folder.resolve("tls").resolve(name);
         var settings = new ArrayList<>(List.of(flags));
         settings.add(NodeProcess.NOT_NEAR);
+        settings.add("--edge-grants=shop write stock");
         settings.add("--peer-tls-certificate=" + tls.resolve("node.pem"));
         settings.add("--peer-tls-key=" + tls.resolve("node.key"));
         settings.add("--peer-tls-ca=" + tls.resolve("ca.pem"));

@@ -108,6 +108,7 @@ class EdgeReportsTest {
     private NodeInTest start(String name, Map<String, String> settings) throws IOException {
         httpPorts.put(name, FreePorts.find(1).getFirst());
         var all = new TreeMap<>(settings);
+        all.put("edge.grants", "shop all");
         all.putAll(
                 Map.of(
                         "node.name",

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -44,9 +45,10 @@ class InitTest {
         shell = new Shell(folder);
     }
 
+    /// No run calls a hub: the addresses are not those of this test.
     private Said run(String... options) {
         return Said.by(
-                Stream.concat(Stream.of("init", folder.toString()), Stream.of(options))
+                Stream.concat(Stream.of("init", "--offline", folder.toString()), Stream.of(options))
                         .toArray(String[]::new));
     }
 
@@ -141,7 +143,8 @@ class InitTest {
         var said = init("--edges", "shop17, till2@192.168.1.12/kiel", "--edges", "shop18");
         assertThat(said)
                 .contains("shop/shop17' DEVICE:", "ssh 192.168.1.12 till2/service start")
-                .contains("holds all data")
+                .contains("minidote grant set shop17 --write 'shop17:*' --channel 'shop17:*'")
+                .contains("minidote grant set till2 --write 'kiel:*'")
                 .doesNotContain(shell.run("cat shop17/password"));
         var changed = files();
         changed.entrySet().removeAll(before.entrySet());
@@ -177,6 +180,32 @@ class InitTest {
 
         init("--nodes", "c@10.0.0.3");
         assertThat(edge("shop17").text(Setting.NODES)).endsWith("c@10.0.0.3:7800");
+    }
+
+    @Test
+    void hubsOfANewClusterHaveTheGrantsOfItsEdges() throws Exception {
+        init(
+                "--nodes",
+                TWO,
+                "--edges",
+                "shop17,till/kiel",
+                "--read",
+                "product:*",
+                "--login",
+                "till");
+        init("--nodes", "c@10.0.0.3");
+
+        assertThat(List.of("a", "c"))
+                .allSatisfy(hub ->
+                        assertThat(load(hub).text(Setting.EDGE_GRANTS))
+                                .isEqualTo(
+                                        "shop17 write shop17:* read product:* channel shop17:* user till;"
+                                                + " till write kiel:* read product:* channel kiel:* user till"));
+        assertThat(init("--edges", "shop17", "--write", "2/a*", "--login", "till"))
+                .contains("grant set shop17 --write '2/a*' --login till --config a/minidote.toml");
+        refused("a scope belongs to edges", "--read", "a");
+        refused("is no pattern", "--edges", "e", "--read", "a*b");
+        refused("has a space", "--edges", "e", "--read", "a b");
     }
 
     private Configuration edge(String name) throws IOException {

@@ -368,7 +368,7 @@ class MixedReleasesTest {
 
     private void statesAreEqual() throws InterruptedException {
         var witnesses = IntStream.range(0, NODES).mapToObj(this::witness).toList();
-        assertThat(new Agreement(witnesses).await(SOON).states().text()).startsWith("✓");
+        assertThat(new Agreement(witnesses, List.of()).await(SOON).states().text()).startsWith("✓");
     }
 
     private Agreement.Witness witness(int index) {

@@ -124,6 +124,7 @@ class NearSetUpsTest {
             eventually(() -> assertThat(one.ask("SET lock:a one")).isEqualTo("+OK"));
             other.check("SET lock:a other NX GET; INCR n; WAIT 2 1", "one; :1; :2");
 
+            assertThat(one.ask("MINIDOTE.ADMIN grant set edge all")).contains("edge: all");
             var settings = new TreeMap<>(NEAR);
             settings.put("node.name", "edge");
             settings.put("node.role", "edge");

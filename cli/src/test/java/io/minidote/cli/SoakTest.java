@@ -73,6 +73,7 @@ class SoakTest {
         try (var cluster = LocalCluster.start(places, SETTINGS, () -> {});
                 var load = new SteadyLoad()) {
             cluster.awaitServing();
+            succeeds(cluster.node(0), "grant", "set", "edge", "--all");
             cluster.addEdge(LocalCluster.place(folder, "edge", ports.get(7), ports.get(8)))
                     .awaitServing(SOON);
             succeeds(cluster.node(0), "strong", "add", "lock:*");

@@ -74,7 +74,7 @@ class UpgradeUnderLoadTest {
 
         run(
                 "a",
-                "minidote init $PWD; minidote init --edges %s $PWD; %s/service start"
+                "minidote init $PWD; minidote init --edges %s --all $PWD; %s/service start"
                         .formatted(machine(EDGE, HUBS.size()), EDGE));
         awaitWrites();
         writes = false;

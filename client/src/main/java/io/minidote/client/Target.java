@@ -29,7 +29,15 @@ public final class Target {
 
     /// Requests of `MINIDOTE.ADMIN` that change nothing.
     private static final Set<String> REPORTS =
-            Set.of("digest", "lost", "members", "status", "strong list", "verify");
+            Set.of(
+                    "digest",
+                    "grant list",
+                    "grant show",
+                    "lost",
+                    "members",
+                    "status",
+                    "strong list",
+                    "verify");
 
     private static final String LOOPBACK = "127.0.0.1";
 

@@ -11,6 +11,7 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.draft.Draft;
 import io.minidote.replica.RefusalCode;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
@@ -70,6 +71,12 @@ final class OpenKeys implements IntFunction<Stamp> {
 
     /// The place of the next change.
     int next;
+
+    /// The scope of the edge whose client has made the request; null if all keys are readable.
+    @Nullable EdgeScope scope;
+
+    /// The refusal of the first use of data outside that scope.
+    @Nullable String foreign;
 
     int mostChanges = Frame.MAX_DOTS;
 
@@ -137,6 +144,9 @@ final class OpenKeys implements IntFunction<Stamp> {
             key = key.next;
         }
         if (key == null) {
+            if (scope != null && foreign == null && !location.isReserved()) {
+                foreign = scope.refusalToRead(location.bucket(), location.key()).orElse(null);
+            }
             var newest = base.slot(location);
             key =
                     new OpenKey(

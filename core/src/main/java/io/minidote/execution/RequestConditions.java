@@ -5,6 +5,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.membership.Shareholder;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.StrongKeys;
 import java.time.Instant;
 import java.util.List;
@@ -98,6 +99,12 @@ public final class RequestConditions implements Writing.Conditions {
     @Override
     public boolean isForEdge() {
         return isForEdge;
+    }
+
+    @Override
+    public EdgeScope scope() {
+        var scope = request.keys.scope;
+        return scope == null ? EdgeScope.ALL : scope;
     }
 
     @Override

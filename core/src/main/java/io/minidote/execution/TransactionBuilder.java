@@ -15,8 +15,10 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Replacements;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Writing;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.View;
@@ -177,6 +179,18 @@ public final class TransactionBuilder implements Writing {
         return keys.start();
     }
 
+    /// Runs the intent of an edge's client. It is refused if it reads a key outside the scope.
+    public Intent.Outcome runWithin(EdgeScope scope, Intent intent) {
+        keys.scope = scope.isAll() ? null : scope;
+        var outcome = intent.on(this);
+        return keys.foreign == null ? outcome : new Intent.Outcome.Refused(keys.foreign);
+    }
+
+    /// Whether [#runWithin] has refused the request.
+    public boolean hasLeftScope() {
+        return keys.foreign != null;
+    }
+
     // --- reading
 
     @Override
@@ -197,6 +211,11 @@ public final class TransactionBuilder implements Writing {
     @Override
     public Bucket bucket(Bytes bucket) {
         isLast = true;
+        var scope = keys.scope;
+        if (scope != null && conditions().isStrong() && !scope.readsAllOf(bucket)) {
+            // The leader has the foreign keys, too.
+            keys.foreign = scope.refusal("lists keys in a transaction with strong keys");
+        }
         var drafted = new LinkedHashSet<Bytes>();
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null && key.location.bucket().equals(bucket)) {

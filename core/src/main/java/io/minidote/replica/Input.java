@@ -12,6 +12,7 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Bans;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Location;
 import io.minidote.state.LostWrites;
@@ -180,6 +181,10 @@ public sealed interface Input {
 
     /// Holds the format level, or releases it. Answered with [Response.Inspected].
     record ChangeLevelHold(CallId id, boolean holds) implements Request {}
+
+    /// Stores the grant of an edge; [EdgeScope#NONE] removes it. Answered with
+    /// [Response.Inspected].
+    record Grant(CallId id, String name, EdgeScope scope) implements Request {}
 
     /// An input about the archived data of earlier replicas of this node.
     sealed interface OfReturn extends Input {}

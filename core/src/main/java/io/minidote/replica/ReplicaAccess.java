@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.eviction.Eviction;
 import io.minidote.near.NearGroup;
+import io.minidote.scope.EdgeScope;
 import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
@@ -62,6 +63,11 @@ public interface ReplicaAccess {
     /// Whether this node is an edge, whose clients administer nothing.
     default boolean isEdge() {
         return false;
+    }
+
+    /// The scope of this node: all, unless it is an edge.
+    default EdgeScope scope() {
+        return isEdge() ? view().membership().scope(replica()) : EdgeScope.ALL;
     }
 
     /// The waits for clients that change nodes.

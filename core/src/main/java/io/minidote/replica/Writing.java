@@ -10,6 +10,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.membership.LevelHold;
 import io.minidote.membership.Shareholder;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.Bucket;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
@@ -119,6 +120,11 @@ public interface Writing {
         /// Whether this is a strong transaction for a client of an edge. It may run at a hub, but
         /// must administer nothing.
         boolean isForEdge();
+
+        /// The scope of the edge whose client has made the request; all for a client of a hub.
+        default EdgeScope scope() {
+            return EdgeScope.ALL;
+        }
 
         /// Has the request run as a strong transaction even if it changes no strong key, because
         /// its answer depends on one.

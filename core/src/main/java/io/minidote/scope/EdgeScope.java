@@ -7,6 +7,7 @@ import io.minidote.base.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,6 +84,11 @@ public record EdgeScope(
         return matches(readable, bucket, key);
     }
 
+    public boolean readsAllOf(Bytes bucket) {
+        var whole = new KeySelector(new NamePattern(bucket, false), NamePattern.ANY);
+        return reads(bucket, Bytes.EMPTY) && readable.stream().anyMatch(it -> it.covers(whole));
+    }
+
     /// False in the buckets of the database itself.
     public boolean writes(Bytes bucket, Bytes key) {
         return matches(writable, bucket, key);
@@ -112,6 +118,38 @@ public record EdgeScope(
 
     private static boolean matches(List<NamePattern> patterns, Bytes name) {
         return patterns.stream().anyMatch(pattern -> pattern.matches(name));
+    }
+
+    // --- refusals
+
+    /// The answer to a client of the edge.
+    ///
+    /// @param deed of its request, such as "calls a function"
+    public String refusal(String deed) {
+        return "the request %s, outside the scope of this edge (%s): send it to a hub, or change the scope by minidote grant"
+                .formatted(deed, this);
+    }
+
+    /// Empty if the key is readable.
+    public Optional<String> refusalToRead(Bytes bucket, Bytes key) {
+        return reads(bucket, key)
+                ? Optional.empty()
+                : Optional.of(refusal("uses " + describe(bucket, key)));
+    }
+
+    /// Empty if the edge has the channel.
+    public Optional<String> refusalOfChannel(Bytes channel) {
+        return hasChannel(channel)
+                ? Optional.empty()
+                : Optional.of(refusal("uses " + describeChannel(channel)));
+    }
+
+    public static String describe(Bytes bucket, Bytes key) {
+        return "'%s' in '%s'".formatted(Excerpt.of(key.text()), Excerpt.of(bucket.text()));
+    }
+
+    public static String describeChannel(Bytes channel) {
+        return "the channel '%s'".formatted(Excerpt.of(channel.text()));
     }
 
     // --- as words
@@ -182,7 +220,8 @@ public record EdgeScope(
         return parts().stream().flatMap(List::stream).toList();
     }
 
-    private List<List<String>> parts() {
+    /// The same, with each pattern beside its kind.
+    public List<List<String>> parts() {
         if (isAll()) {
             return List.of(List.of("all"));
         }

@@ -217,6 +217,12 @@ final class InputRouter {
                             members.changeHold(holds)
                                     .orElseGet(
                                             () -> new Response.Inspected(statusSources.status())));
+            case Input.Grant grant ->
+                    output.reply(
+                            grant.id(),
+                            members.grant(grant)
+                                    .orElseGet(
+                                            () -> new Response.Inspected(statusSources.status())));
             case Input.Verify(var id) -> comparisonHandler.verify(id);
             case Input.Compare(var settings) -> comparisonHandler.configure(settings);
             case Input.Hashed(var result) -> comparisonHandler.hashed(result);

@@ -25,7 +25,6 @@ import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.GroupLag;
-import io.minidote.state.ReservedBuckets;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Announcement;
@@ -175,7 +174,10 @@ final class EntryDraft {
         host.shortage().begin(withdrawal);
         var outcome =
                 known.or(() -> request.flatMap(_ -> refusalOfId(builder)))
-                        .orElseGet(() -> intent.on(builder));
+                        .orElseGet(() ->
+                                edge == null
+                                        ? intent.on(builder)
+                                        : builder.runWithin(host.rightsOf(edge).scope(), intent));
         if (host.shortage().end()) {
             return null;
         }
@@ -247,8 +249,11 @@ final class EntryDraft {
         if (effects.isEmpty() && request.isEmpty() && builder.announced().isEmpty()) {
             return fits(Answers.length(result)) ? result : exceeds();
         }
-        if (edge != null && EdgeRights.breach(edge, effects, builder.announced()).isPresent()) {
-            return new Response.Refused(ReservedBuckets.ONLY_AT_HUBS);
+        if (edge != null) {
+            var breach = host.rightsOf(edge).breach(effects, builder.announced());
+            if (breach.isPresent()) {
+                return breach.get().refusal();
+            }
         }
         var tooNew = host.needsUpgrade(effects);
         if (tooNew != null) {

@@ -19,6 +19,7 @@ import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.ExpiredKeys;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Resources;
@@ -113,11 +114,15 @@ public final class Host {
         return peers;
     }
 
-    /// Whether the calls of a member have only the [io.minidote.server.data.EdgeRights]. An edge
-    /// judges its own calls at every format level.
+    /// Whether the calls of a member have only the [EdgeRights]. An edge judges its own calls at
+    /// every format level.
     boolean judges(ReplicaId asker) {
         return peers.isEdge(asker)
                 && (asker.equals(self) || Capability.JUDGED_EDGES.isIn(data.level()));
+    }
+
+    EdgeRights rightsOf(ReplicaId edge) {
+        return EdgeRights.of(edge, data.membership());
     }
 
     void note(String text) {

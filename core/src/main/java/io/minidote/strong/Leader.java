@@ -10,9 +10,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Expired;
 import io.minidote.replica.Action;
-import io.minidote.server.data.EdgeRights;
+import io.minidote.server.data.EdgeRights.Breach;
 import io.minidote.server.data.GroupLag;
 import io.minidote.state.StrongFact;
+import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -117,7 +118,7 @@ final class Leader {
                 && GroupEntry.read(quorum.group, offer.entry())
                         instanceof Decoded.Value<GroupEntry>(var offered)
                 && offered.base() == counter()) {
-            var breach = host.judges(from) ? breach(from, offered) : Optional.<String>empty();
+            var breach = host.judges(from) ? breach(from, offered) : Optional.<Breach>empty();
             if (breach.isEmpty()) {
                 begin(offered);
             } else {
@@ -126,18 +127,20 @@ final class Leader {
         }
     }
 
-    /// The administration in the entry of an edge.
-    private Optional<String> breach(ReplicaId edge, GroupEntry offered) {
+    private Optional<Breach> breach(ReplicaId edge, GroupEntry offered) {
         var progress = CallProgress.key(quorum.group, edge);
         var head = host.head(quorum.group);
         for (var frame : offered.frames()) {
             if (!(FrameCodec.read(frame, head)
                             instanceof Decoded.Value<Tagged<Transaction>>(var tagged)
                     && tagged.payload() instanceof Transaction.Changes changes)) {
-                return Optional.of("has more than changes of objects");
+                return Breach.administration("has more than changes of objects");
             }
             var effects = changes.effects().stream().filter(it -> !it.key().equals(progress));
-            var breach = EdgeRights.breach(edge, effects.toList(), changes.announced());
+            var messages =
+                    changes.announced().stream()
+                            .filter(it -> !it.channel().equals(StrongKeys.ANSWERS));
+            var breach = host.rightsOf(edge).breach(effects.toList(), messages.toList());
             if (breach.isPresent()) {
                 return breach;
             }
@@ -146,12 +149,11 @@ final class Leader {
         return Optional.empty();
     }
 
-    private void refuse(ReplicaId edge, String breach) {
+    private void refuse(ReplicaId edge, Breach breach) {
         forwarded.remove(edge.name());
         if (refused.add(edge)) {
             host.note(
-                    ("refusing a strong write of the edge %s: it %s, but only hubs administer the"
-                                    + " cluster. Run minidote expel %s at a hub")
+                    "refusing a strong write of the edge %s: it %s. Run minidote expel %s at a hub"
                             .formatted(edge, breach, edge.name()));
         }
     }

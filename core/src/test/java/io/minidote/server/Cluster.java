@@ -36,6 +36,7 @@ import io.minidote.replica.Settings;
 import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.replica.WatchLimits;
+import io.minidote.scope.FirstGrants;
 import io.minidote.server.life.NodeLife;
 import io.minidote.server.life.Start;
 import io.minidote.server.life.UpdateFailed;
@@ -185,7 +186,8 @@ final class Cluster {
                     expiring,
                     releases.getOrDefault(id.name(), settings.release()),
                     settings.eviction(),
-                    new EdgeSettings(roles.getOrDefault(id.name(), Role.HUB), forgetEdgesAfter));
+                    new EdgeSettings(
+                            roles.getOrDefault(id.name(), Role.HUB), forgetEdgesAfter, grants));
         }
 
         void restart() {
@@ -524,6 +526,7 @@ final class Cluster {
     final Map<String, Role> roles = new TreeMap<>();
 
     Duration forgetEdgesAfter = EdgeSettings.USUAL.forgetAfter();
+    FirstGrants grants = FirstGrants.OPEN;
 
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private int asked;

@@ -70,7 +70,7 @@ class EdgeGateTest extends EdgeScenario {
     }
 
     /// The next frames of a machine, which its own software has not made.
-    private static List<Frame> frames(Machine origin, Transaction... transactions) {
+    static List<Frame> frames(Machine origin, Transaction... transactions) {
         origin.step(new Input.Capture());
         var head = origin.saved.heads().getOrDefault(origin.id, Head.START);
         var frames = new ArrayList<Frame>();
@@ -84,7 +84,7 @@ class EdgeGateTest extends EdgeScenario {
         return frames;
     }
 
-    private static void hand(Machine from, Machine to, List<Frame> frames) {
+    static void hand(Machine from, Machine to, List<Frame> frames) {
         var updates = new PeerMessage.Updates(frames.getFirst().first().replica(), frames, false);
         to.step(new Input.Received(new Envelope(from.id, members(from).cluster(), updates)));
     }

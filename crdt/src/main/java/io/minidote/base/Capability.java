@@ -15,6 +15,8 @@ public enum Capability {
     OWN_LIMITS_OF_EDGES(8),
     /// Hubs take no administration from an edge.
     JUDGED_EDGES(8),
+    /// An edge joins only with a grant, and keeps to its scope.
+    SCOPED_EDGES(8),
     /// An edge tells its uplink the end of its certificates and the room on its disk.
     RESOURCES_OF_EDGES(8),
     /// Moves in a sequence that name the places which they leave, and rotations of lists as moves.

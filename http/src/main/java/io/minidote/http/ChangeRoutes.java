@@ -61,6 +61,8 @@ final class ChangeRoutes {
                                             "the clock to resume from"));
             Gate.demandOpen(call.variable(BUCKET));
             var view = replica.view(call, Gate.WATCH, uses(call));
+            call.bytes("key")
+                    .forEach(key -> replica.gate().demandInScope(call.variable(BUCKET), key));
             return follow(call, from.orElseGet(view::clock));
         } catch (Problem problem) {
             if (resumed.isEmpty() || problem.type().status != ProblemType.BEHIND.status) {

@@ -251,6 +251,15 @@ final class Gate {
                 });
     }
 
+    /// Refuses a key outside the scope of an edge.
+    void demandInScope(Bytes bucket, Bytes key) {
+        var scope = replica.scope();
+        var refusal = scope.isAll() ? Optional.<String>empty() : scope.refusalToRead(bucket, key);
+        if (refusal.isPresent()) {
+            throw Problem.of(new Response.Refused(refusal.get()));
+        }
+    }
+
     /// The use of the keys of objects, as rights are defined for it.
     static List<KeyUse> uses(List<? extends Key<?, ?, ?>> objects, boolean reads, boolean writes) {
         return objects.stream().map(each -> new KeyUse(each.key(), reads, writes)).toList();

@@ -202,6 +202,7 @@ final class KeyRoutes {
         var key = call.variable(KEY);
         Gate.demandOpen(bucket);
         var view = replica.view(call, Gate.READ, List.of(new KeyUse(key, true, false)));
+        replica.gate().demandInScope(bucket, key);
         replica.access().eviction().used(bucket, key);
         var most = call.number("elements", ValueJson.ALL, 0, ValueJson.ALL);
         var body = Json.object();

@@ -92,6 +92,7 @@ final class ReplicaRequests {
         objects.forEach(key -> replica.eviction().used(key.bucket(), key.key()));
         objects.forEach(object -> Gate.demandOpen(object.bucket()));
         var newest = view(call, Gate.READ, Gate.uses(objects, true, false));
+        objects.forEach(object -> gate.demandInScope(object.bucket(), object.key()));
         if (moment.isEmpty()) {
             return newest;
         }

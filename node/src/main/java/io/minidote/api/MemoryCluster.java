@@ -6,6 +6,7 @@ import io.minidote.link.PeerAddress;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.scope.FirstGrants;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class MemoryCluster {
                         .with(Setting.JOIN, List.of());
         common = unlessSet(common, Setting.SHUTDOWN_TIMEOUT, SHUTDOWN);
         common = unlessSet(common, Setting.TEST_FAULTS, true);
+        common = unlessSet(common, Setting.EDGE_GRANTS, FirstGrants.OPEN);
         var network = new MemoryNetwork();
         var opened = new ArrayList<Minidote>();
         try {

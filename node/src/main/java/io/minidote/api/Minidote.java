@@ -24,6 +24,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Watched;
 import io.minidote.runtime.ApiFailures;
+import io.minidote.scope.FirstGrants;
 import io.minidote.state.Location;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
@@ -70,20 +71,29 @@ public final class Minidote extends Database implements AutoCloseable {
 
     private Minidote(Node node) {
         this.node = node;
-        slots = new SlotCheck(node.shards(), () -> node.view().move());
+        slots = new SlotCheck(node.shards(), () -> node.view().move(), node::scope);
         timeout = node.configuration().get(Setting.SESSION_TIMEOUT);
         valueLimit = new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE));
     }
 
     /// Opens a node and begins to run; [#awaitServing] waits until it serves. A node without peers
     /// serves at once.
+    ///
+    /// Without `peer.tls.*` and `edge.grants`, a hub that is opened in this way admits an edge that
+    /// has no grant, with all data. Such an edge could join as a hub, too.
     public static Minidote open(Configuration configuration) throws IOException {
         NullCheck.of(configuration, "configuration");
-        var opened = new Minidote(Node.open(configuration));
+        var opened = new Minidote(Node.open(withGrants(configuration)));
         if (configuration.isAlone()) {
             opened.awaitOrClose();
         }
         return opened;
+    }
+
+    private static Configuration withGrants(Configuration given) {
+        return given.isSet(Setting.EDGE_GRANTS) || given.get(Setting.PEER_TLS_CA).isPresent()
+                ? given
+                : given.with(Setting.EDGE_GRANTS, FirstGrants.OPEN);
     }
 
     /// This API over a node that runs already.

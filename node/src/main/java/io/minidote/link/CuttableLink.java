@@ -112,6 +112,11 @@ public final class CuttableLink implements Link {
     }
 
     @Override
+    public boolean isEdge(String peer) {
+        return link.isEdge(peer);
+    }
+
+    @Override
     public boolean isDown(String peer) {
         return link.isDown(peer);
     }

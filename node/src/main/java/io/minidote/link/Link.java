@@ -15,6 +15,11 @@ import java.util.Map;
 /// may continue on a later connection, however long after.
 public interface Link extends AutoCloseable {
 
+    /// Whether a peer is connected as an edge. With TLS, its certificate says so.
+    default boolean isEdge(String peer) {
+        return false;
+    }
+
     /// Begins to listen, to connect and to receive; does not wait for any peer. Once only.
     ///
     /// @throws IOException when the address to listen at cannot be had; the message names it

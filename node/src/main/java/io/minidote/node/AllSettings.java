@@ -60,6 +60,7 @@ interface AllSettings
                     JOIN,
                     JOIN_EXPECT,
                     EDGE_FORGET_AFTER,
+                    EDGE_GRANTS,
                     COMPARE_EVERY,
                     WRITE_COPIES,
                     WRITE_SITES,

@@ -526,7 +526,7 @@ public final class Configuration {
                 new ExpirySettings(get(Setting.EXPIRY_DELAY), get(Setting.LIMIT_EXPIRED)),
                 Release.ANNOUNCED,
                 eviction,
-                new EdgeSettings(role(), get(Setting.EDGE_FORGET_AFTER)));
+                new EdgeSettings(role(), get(Setting.EDGE_FORGET_AFTER), get(Setting.EDGE_GRANTS)));
     }
 
     /// Whether `node.role` is `edge`.

@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.FailoverSettings;
+import io.minidote.scope.FirstGrants;
 import io.minidote.state.DedupWindow;
 import java.time.Duration;
 
@@ -33,6 +34,16 @@ interface NodeSettings {
                     "edge.forget-after",
                     EdgeSettings.USUAL.forgetAfter(),
                     "running time after which this hub forgets an absent edge that is alone at its site; 0 s: never");
+
+    Setting<FirstGrants> EDGE_GRANTS =
+            new Setting<>(
+                    "edge.grants",
+                    new SettingType<>(
+                            "names of edges with their scopes, such as shop17 write shop17:* read product:*; depot all",
+                            FirstGrants::parse,
+                            FirstGrants::toString),
+                    FirstGrants.NONE,
+                    "scopes with which this hub admits edges that never had a grant by minidote grant; the name * admits every edge");
 
     Setting<String> PATHS_RELATIVE_TO =
             new Setting<>(

@@ -50,6 +50,7 @@ final class OwnedData implements Incarnation.Claim {
         if (!(storage instanceof DataDirectory directory)) {
             return storage::replica;
         }
+        directory.eraseIfLeft(); // a crash may have come first
         var left = configuration.get(Setting.DATA_DIR).resolve(DataDirectory.LEFT_FILE);
         if (Files.exists(left) && !configuration.get(Setting.NEW_REPLICA)) {
             throw new UnusableDirectory(

@@ -179,6 +179,9 @@ final class PeerReceiver implements Link.Receiver {
 
     private void received(Envelope envelope, int length) {
         var peer = envelope.from().name();
+        if (isOnlyOfHubs(envelope) && node.link.filter(it -> it.isEdge(peer)).isPresent()) {
+            return;
+        }
         switch (envelope.message()) {
             case PeerMessage.Near(var message) -> {
                 if (isOfCluster(envelope)) {
@@ -204,6 +207,19 @@ final class PeerReceiver implements Link.Receiver {
             case PeerMessage _ when node.memory.isMerging() -> node.mailbox.countDropped();
             default -> node.mailbox.offer(new Input.Received(envelope), length);
         }
+    }
+
+    /// Only the link knows the role that a certificate proves. An edge that posed as a hub would
+    /// escape its scope.
+    private boolean isOnlyOfHubs(Envelope envelope) {
+        return switch (envelope.message()) {
+            case PeerMessage.Hello hello -> !hello.role().isEdge();
+            case PeerMessage.AskToJoin ask -> !ask.role().isEdge();
+            case PeerMessage.Near _, PeerMessage.Consensus _ -> true;
+            // A report may stand for a greeting in the role that the members know.
+            case PeerMessage.Report _ -> !node.view().membership().isOrWasEdge(envelope.from());
+            default -> false;
+        };
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.minidote.node;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.reissue.ArchivedWrites;
 import io.minidote.reissue.ReissueProgress;
@@ -99,7 +100,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         }
     }
 
-    private void carryOut(Step step) throws InterruptedException {
+    private void carryOut(Step step) throws InterruptedException, IOException {
         switch (step) {
             case Step.Reissue batch -> reissue(batch);
             case Step.Forget forget -> {
@@ -113,8 +114,31 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                             progress.of(),
                             progress.summary(),
                             storage.notesOn(progress.of()).path(Return.NOTES));
-            case Step.Idle() -> archived.acquire();
+            case Step.Idle() -> {
+                eraseArchives();
+                archived.acquire();
+            }
         }
+    }
+
+    /// The archives of an edge with a scope may have keys of an earlier, wider one.
+    private void eraseArchives() throws IOException {
+        var self = storage.replica();
+        var finished = storage.setAside();
+        if (!finished.isEmpty()
+                && isFinished(finished.getLast())
+                && !replica.view().membership().scope(self).isAll()) {
+            try {
+                storage.eraseArchives(finished);
+            } catch (IOException failed) {
+                LOG.warn("the data in aside/ could not be deleted: {}", failed.toString());
+            }
+        }
+    }
+
+    /// The mark of the newest archive stands for all.
+    private boolean isFinished(ReplicaId newest) throws IOException {
+        return storage.notesOn(newest).list().contains(Return.NOTES);
     }
 
     /// Sends the batch if there is memory for it.

@@ -209,6 +209,7 @@ final class Lifecycle {
             throw incarnation.log().failure().get();
         }
         storage.stoppedCleanly();
+        storage.eraseIfLeft();
         storage.close();
         gateway.endWaits(new CancellationException(STOPPED));
         ended.succeed();

@@ -19,6 +19,7 @@ import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
+import io.minidote.scope.FirstGrants;
 import io.minidote.state.StrongRule;
 import io.minidote.storage.SyncMode;
 import io.minidote.storage.side.TimeFloorFile;
@@ -59,6 +60,7 @@ class EdgeNodeTest {
                 .with(Setting.LIMIT_TRANSACTION, 1L << 20)
                 .with(Setting.LOG_SEGMENT_BYTES, 2L << 20)
                 .with(Setting.TEST_FAULTS, true)
+                .with(Setting.EDGE_GRANTS, FirstGrants.OPEN)
                 .with(Setting.NODES, List.of(new PeerAddress("a", "127.0.0.1", 7801)))
                 .with(Setting.NODE_NAME, "a")
                 .joinable()
@@ -297,6 +299,8 @@ class EdgeNodeTest {
         added(x, "sale");
         assertThat(told(x, "leave")).contains("has left");
         x.ended().join();
+        assertThat(folder.resolve("x/log")).isEmptyDirectory();
+        assertThat(folder.resolve("x/snapshots")).isEmptyDirectory();
 
         assertThatThrownBy(() -> Node.open(edge(), network))
                 .hasMessageContaining("an edge that has left its cluster");

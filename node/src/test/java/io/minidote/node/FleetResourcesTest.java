@@ -36,6 +36,7 @@ class FleetResourcesTest {
         settings.put("nodes", hubs);
         settings.put("node.name", name);
         settings.put("node.role", role);
+        settings.put("edge.grants", "x write x:*");
         settings.put("peer.tls.certificate", files.certificate().toString());
         settings.put("peer.tls.key", files.key().toString());
         settings.put("peer.tls.ca", files.ca().toString());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Ports;
 import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.scope.FirstGrants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +46,7 @@ class LoadingHubTest {
                         .with(Setting.NODES, hubs)
                         .with(Setting.NODE_NAME, name)
                         .with(Setting.NODE_ROLE, role)
+                        .with(Setting.EDGE_GRANTS, FirstGrants.OPEN)
                         .with(Setting.DATA_DIR, folder.resolve(name)));
     }
 }

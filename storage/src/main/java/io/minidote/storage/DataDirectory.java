@@ -37,6 +37,9 @@ public final class DataDirectory implements NodeStorage {
     /// The file that marks the data of an edge that has left its cluster.
     public static final String LEFT_FILE = "left";
 
+    /// The folder of the search indexes.
+    private static final String SEARCH = "search";
+
     private final Path folder;
     private final UnsyncedMark unsynced;
     private final DirectoryLock lock;
@@ -208,6 +211,39 @@ public final class DataDirectory implements NodeStorage {
         } else {
             disk.deleteIfPresent(LEFT_FILE);
             disk.sync();
+        }
+    }
+
+    @Override
+    public void eraseArchives(List<ReplicaId> replicas) throws IOException {
+        for (var archived : replicas) {
+            // The folder of the log goes last: an archive counts as long as it exists.
+            for (var part :
+                    List.of(Succession.snapshotsAside(archived), Succession.logAside(archived))) {
+                empty(folder.resolve(part));
+                Files.deleteIfExists(folder.resolve(part));
+            }
+        }
+    }
+
+    @Override
+    public void eraseIfLeft() throws IOException {
+        if (Files.exists(folder.resolve(LEFT_FILE))) {
+            for (var part :
+                    List.of(Succession.LOG, Succession.SNAPSHOTS, Succession.ASIDE, SEARCH)) {
+                empty(folder.resolve(part));
+            }
+        }
+    }
+
+    /// Deletes the content of a folder, which may be a link to another disk.
+    private static void empty(Path tree) throws IOException {
+        if (Files.isDirectory(tree)) {
+            try (var paths = Files.walk(tree.toRealPath())) {
+                for (var path : paths.skip(1).toList().reversed()) {
+                    Files.deleteIfExists(path);
+                }
+            }
         }
     }
 

@@ -1,8 +1,10 @@
 package io.minidote.storage;
 
+import io.minidote.clock.ReplicaId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /// The location and the owner of a node's data.
@@ -31,6 +33,12 @@ public interface NodeStorage extends Archives, Closeable {
                                 + " --force` creates a new cluster anyway")
                         .formatted(notesOn(archived.getLast()).path("")));
     }
+
+    /// Deletes the archived logs and snapshots of earlier replicas. The notes on them stay.
+    default void eraseArchives(List<ReplicaId> replicas) throws IOException {}
+
+    /// Deletes all data if it is that of an edge that has left. Log and snapshots must be closed.
+    default void eraseIfLeft() throws IOException {}
 
     Disk log();
 

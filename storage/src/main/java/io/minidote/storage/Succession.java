@@ -18,9 +18,9 @@ public final class Succession {
     static final String NEW_IDENTITY = "identity.new";
 
     private static final String HERE = "";
-    private static final String LOG = "log";
-    private static final String SNAPSHOTS = "snapshots";
-    private static final String ASIDE = "aside";
+    static final String LOG = "log";
+    static final String SNAPSHOTS = "snapshots";
+    static final String ASIDE = "aside";
 
     private final Folders folders;
     private Identity identity;

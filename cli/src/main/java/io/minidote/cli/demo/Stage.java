@@ -104,6 +104,7 @@ final class Stage {
     }
 
     NodeProcess startEdge(String name) throws IOException {
+        call(0, "MINIDOTE.ADMIN", "grant", "set", name, "all");
         var ports = FreePorts.find(2);
         return cluster.addEdge(LocalCluster.place(folder, name, ports.get(0), ports.get(1)));
     }

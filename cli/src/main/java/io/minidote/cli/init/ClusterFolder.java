@@ -20,9 +20,11 @@ public final class ClusterFolder {
     private static final int MOST_SHARDS = 256;
 
     private final Path folder;
+    private final EdgeGrants grants;
     private final PrintWriter out;
 
-    public ClusterFolder(Path folder, PrintWriter out) {
+    public ClusterFolder(Path folder, EdgeGrants grants, PrintWriter out) {
+        this.grants = grants;
         this.folder = folder;
         this.out = out;
     }
@@ -70,6 +72,14 @@ public final class ClusterFolder {
                     folder, Plan.FILE);
         }
         var edgePlan = edgesBefore.with(devices, plan);
+        grants.check();
+        var _ = EdgeGrants.readFirst(folder);
+        var granted =
+                edgePlan.edges().stream()
+                        .filter(edge ->
+                                devices.stream().anyMatch(it -> it.name().equals(edge.name())))
+                        .filter(edge -> !edgesBefore.has(edge.name()) || !grants.words().isEmpty())
+                        .toList();
 
         // An enrolment changes no folder but those of the named edges.
         var isEnrolment = edges.isPresent() && plan.equals(before);
@@ -110,6 +120,9 @@ public final class ClusterFolder {
             for (var name : added) {
                 createPrivate(folder.resolve(name));
             }
+            if (isNew && !granted.isEmpty()) {
+                grants.writeFirst(folder, granted);
+            }
             // From here on, another run completes an interrupted one.
             record(Plan.FILE, plan.print(), before.members(), plan.members());
             record(EdgePlan.FILE, edgePlan.print(), edgesBefore.edges(), edgePlan.edges());
@@ -127,6 +140,11 @@ public final class ClusterFolder {
         }
         new EdgeSteps(folder, plan, edgePlan, out)
                 .print(uncertified.stream().filter(named::contains).toList());
+        if (isNew && !granted.isEmpty()) {
+            grants.printFirst(granted, out);
+        } else if (!granted.isEmpty()) {
+            grants.request(folder, before, granted, out);
+        }
         out.flush();
     }
 
@@ -241,7 +259,7 @@ public final class ClusterFolder {
     /// @param machines a node of each machine whose folder may change
     private void writeTexts(Plan plan, EdgePlan edges, List<Member> machines, Secrets secrets)
             throws IOException {
-        var templates = new Templates(plan);
+        var templates = new Templates(plan, EdgeGrants.readFirst(folder));
         var files = new GeneratedFiles(folder, out::println);
         if (!edges.edges().containsAll(machines)) {
             files.write(templates.common());

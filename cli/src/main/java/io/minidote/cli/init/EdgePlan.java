@@ -117,7 +117,7 @@ record EdgePlan(List<Member> edges) {
         }
         if (hubs.shards() > 0 || edges.stream().anyMatch(edge -> edge.shard() > 0)) {
             throw new InitRefused(
-                    "an edge holds all data, so a database with shards can't have edges; use a folder without --shards");
+                    "a database with shards can't have edges; use a folder without --shards");
         }
         var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         names.addAll(hubs.names());

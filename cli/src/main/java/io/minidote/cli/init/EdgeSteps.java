@@ -32,8 +32,7 @@ record EdgeSteps(Path folder, Plan hubs, EdgePlan plan, PrintWriter out) {
         out.printf(
                 "%nThe clients of an edge use the %s and %s in its folder. No other node has that password.%n",
                 Secrets.CA, Secrets.PASSWORD);
-        out.printf(
-                "Each edge holds all data. If one is stolen, run minidote expel NAME at a hub. See docs/edge.md.%n");
+        out.printf("If an edge is stolen, run minidote expel NAME at a hub. See docs/edge.md.%n");
     }
 
     private void warnOfMissingAddresses(List<Member> edges) {

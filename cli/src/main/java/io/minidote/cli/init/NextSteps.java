@@ -1,5 +1,6 @@
 package io.minidote.cli.init;
 
+import io.minidote.scope.FirstGrants;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ record NextSteps(Path folder, Plan plan, @Nullable OldFolder old, PrintWriter ou
         at(first, "minidote import " + config + " redis://HOST:6379");
         out.printf(
                 "%nClients connect to %s%s, with %s and %s.%n",
-                new Templates(plan).clients().lines().findFirst().orElseThrow(),
+                new Templates(plan, FirstGrants.NONE).clients().lines().findFirst().orElseThrow(),
                 plan.shards() == 0
                         ? " or another line of " + local(Templates.CLIENTS)
                         : " in cluster mode, through a HAProxy with their site's haproxy.cfg",

@@ -158,6 +158,7 @@ record Plan(int shards, List<Member> members) {
                 Set.of(
                         FILE,
                         EdgePlan.FILE,
+                        EdgeGrants.FILE,
                         Secrets.CA,
                         Secrets.CA_KEY,
                         Secrets.PASSWORD,

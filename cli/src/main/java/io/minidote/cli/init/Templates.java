@@ -1,5 +1,6 @@
 package io.minidote.cli.init;
 
+import io.minidote.scope.FirstGrants;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -11,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The texts that follow from a plan. They contain no secret and no absolute path.
-record Templates(Plan plan) {
+record Templates(Plan plan, FirstGrants grants) {
 
     static final String CLIENTS = "clients.txt";
     static final String PROMETHEUS = "prometheus.yml";
@@ -29,7 +30,9 @@ record Templates(Plan plan) {
     SequencedMap<String, String> of(String name) throws IOException {
         var files = new LinkedHashMap<String, String>();
         for (var member : plan.at(name)) {
-            files.put(member.settings(), settings(member, plan.of(member.shard()), plan.members()));
+            files.put(
+                    member.settings(),
+                    settings(member, plan.of(member.shard()), plan.members()) + firstGrants());
         }
         if (plan.shards() > 0) {
             files.put(name + "/haproxy.cfg", balancer(name));
@@ -57,6 +60,17 @@ record Templates(Plan plan) {
                                 .formatted(edge.peers()));
         files.put(edge.name() + "/" + SERVICE, service());
         return files;
+    }
+
+    private String firstGrants() {
+        return grants.byName().isEmpty()
+                ? ""
+                : """
+
+                # The scopes of the first edges, until `minidote grant` changes them.
+                edge.grants = "%s"
+                """
+                        .formatted(grants);
     }
 
     private static String service() throws IOException {

@@ -30,6 +30,7 @@ import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
+import io.minidote.scope.EdgeScope;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.peers.Presence;
@@ -542,6 +543,11 @@ public final class Data implements Contents {
     @Override
     public boolean isAlone() {
         return state.isAlone();
+    }
+
+    /// The scope with which this replica was admitted.
+    EdgeScope ownScope() {
+        return membership().scope(self);
     }
 
     @Override

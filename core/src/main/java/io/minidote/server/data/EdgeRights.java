@@ -1,18 +1,20 @@
 package io.minidote.server.data;
 
-import io.minidote.base.Bytes;
-import io.minidote.base.Excerpt;
 import io.minidote.base.ScriptHash;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
-import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.eviction.EvictedKeys;
 import io.minidote.execution.Parts;
+import io.minidote.limit.Limit;
+import io.minidote.membership.Grants;
+import io.minidote.membership.Membership;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.RunRecords;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Response;
+import io.minidote.scope.EdgeScope;
 import io.minidote.server.time.StoredCorrection;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
@@ -23,71 +25,111 @@ import io.minidote.transaction.Transaction;
 import java.util.List;
 import java.util.Optional;
 
-/// The transactions that an edge may issue. All others are _administration_, and belong to the
-/// hubs.
+/// The transactions that an edge may issue: those within its scope. Beyond the widest scope lies
+/// _administration_, which belongs to the hubs.
 ///
 /// An edge checks its own transactions by these rules, and so does the receiver of its frames. They
-/// depend on no state, so both agree. A reserved bucket or key that is not named here belongs to
-/// the hubs.
-public final class EdgeRights {
+/// depend only on the scope of its join, so both agree. A reserved bucket or key that is not named
+/// here belongs to the hubs.
+public record EdgeRights(ReplicaId edge, EdgeScope scope) {
 
-    /// The reserved buckets that everyday requests change.
-    private static final List<Bytes> OF_ALL_MEMBERS =
-            List.of(
-                    ReservedBuckets.LIMITS,
-                    StreamProducers.PRODUCERS,
-                    StreamProducers.TOKENS,
-                    StreamProducers.FIGURES);
+    /// The first part of a transaction that goes beyond the rights.
+    ///
+    /// @param deed in words, such as "forgets b#1"
+    /// @param scope that of the edge, if a wider one would allow it
+    public record Breach(String deed, Optional<EdgeScope> scope) {
 
-    private EdgeRights() {}
+        public static Optional<Breach> administration(String deed) {
+            return Optional.of(new Breach(deed, Optional.empty()));
+        }
 
-    /// The administration in a transaction of an edge, in words such as "forgets b#1".
-    public static Optional<String> breach(ReplicaId edge, Transaction transaction) {
+        /// The answer to a client of the edge.
+        public Response refusal() {
+            return new Response.Refused(
+                    scope.map(it -> it.refusal(deed)).orElse(ReservedBuckets.ONLY_AT_HUBS));
+        }
+
+        /// For the log of the receiver.
+        @Override
+        public String toString() {
+            return deed
+                    + scope.map(", outside its scope (%s)"::formatted)
+                            .orElse(", but only hubs administer the cluster");
+        }
+    }
+
+    public static EdgeRights of(ReplicaId edge, Membership membership) {
+        return new EdgeRights(edge, membership.scope(edge));
+    }
+
+    public Optional<Breach> breach(Transaction transaction) {
         return switch (transaction) {
+            case Transaction.Reissued reissued
+                    when !scope.isAll() && !reissued.of().name().equals(edge.name()) ->
+                    outside("repeats an update of " + reissued.of());
             case Transaction.Changes _, Transaction.Reissued _ ->
-                    breach(edge, transaction.effects(), transaction.announced());
+                    breach(transaction.effects(), transaction.announced());
             // The caller judges the transaction that the parts form.
             case Transaction.Assembled _, Transaction.Ceased _ -> Optional.empty();
             case Transaction.Forgotten(var replica) ->
                     replica.name().equals(edge.name())
                             ? Optional.empty()
-                            : Optional.of("forgets " + replica);
-            case Transaction.Founded _ -> Optional.of("founds a cluster");
-            case Transaction.Joined(var replica, _, _) -> Optional.of("admits " + replica);
-            case Transaction.Retired(var replica, _) -> Optional.of("retires " + replica);
+                            : Breach.administration("forgets " + replica);
+            case Transaction.Founded _ -> Breach.administration("founds a cluster");
+            case Transaction.Joined(var replica, _, _) ->
+                    Breach.administration("admits " + replica);
+            case Transaction.Retired(var replica, _) -> Breach.administration("retires " + replica);
             case Transaction.Destroyed(var replica) ->
-                    Optional.of("declares the disk of %s destroyed".formatted(replica));
+                    Breach.administration("declares the disk of %s destroyed".formatted(replica));
         };
     }
 
     /// The same for changes and messages.
-    public static Optional<String> breach(
-            ReplicaId edge, List<Effect<?, ?, ?>> effects, List<Announcement> announced) {
+    public Optional<Breach> breach(List<Effect<?, ?, ?>> effects, List<Announcement> announced) {
         for (var effect : effects) {
-            if (!allows(edge, effect)) {
-                var key = effect.key();
-                return Optional.of(
-                        "changes '%s' in '%s'"
-                                .formatted(
-                                        Excerpt.of(key.key().text()),
-                                        Excerpt.of(key.bucket().text())));
+            if (!allows(effect)) {
+                var key = named(Location.of(effect.key()));
+                var deed = "changes " + EdgeScope.describe(key.bucket(), key.key());
+                return new EdgeRights(edge, EdgeScope.ALL).allows(effect)
+                        ? outside(deed)
+                        : Breach.administration(deed);
             }
         }
-        // The receivers of that message remove the rest of each key that it names.
-        return announced.stream().anyMatch(it -> it.channel().equals(EvictedKeys.CHANNEL))
-                ? Optional.of("evicts keys")
-                : Optional.empty();
+        for (var message : announced) {
+            if (message.channel().equals(EvictedKeys.CHANNEL)) {
+                // The receivers of that message remove the rest of each key that it names.
+                return Breach.administration("evicts keys");
+            }
+            if (!scope.hasChannel(message.channel())) {
+                return outside("uses " + EdgeScope.describeChannel(message.channel()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Breach> outside(String deed) {
+        return Optional.of(new Breach(deed, Optional.of(scope)));
+    }
+
+    /// The key that a client has named. The accounts of a rate limit belong to the limit's name.
+    private static Location named(Location key) {
+        var window = key.bucket().equals(Limit.BUCKET) ? Limit.Window.of(key.key()) : null;
+        return window == null ? key : window.limit().name();
     }
 
     /// Whether an edge may change the objects at a key in every way.
-    static boolean isOpen(Location key) {
-        return !key.isReserved() || OF_ALL_MEMBERS.contains(key.bucket());
+    public static boolean isOpen(EdgeScope scope, Location key) {
+        if (scope.isAll()) {
+            return !key.isReserved() || key.bucket().equals(Limit.BUCKET);
+        }
+        var named = named(key);
+        return scope.writes(named.bucket(), named.key());
     }
 
-    public static boolean allows(ReplicaId edge, Effect<?, ?, ?> effect) {
+    public boolean allows(Effect<?, ?, ?> effect) {
         var key = effect.key();
         var location = Location.of(key);
-        if (isOpen(location)) {
+        if (isOpen(scope, location)) {
             return true; // nearly always
         }
         if (key.bucket().equals(ReservedBuckets.SCRIPTS)) {
@@ -96,9 +138,11 @@ public final class EdgeRights {
                             && ScriptHash.of(text).equals(key.key());
         }
         if (location.equals(ReservedBuckets.SIGNING_KEYS)) {
-            return effect.isRemark() || key.type() == GrowOnlySet.TYPE;
+            return scope.signingKeys() && (effect.isRemark() || key.type() == GrowOnlySet.TYPE);
         }
-        return isAbout(edge, key) || Move.onlyConfirms(edge, effect);
+        return isAbout(edge, key)
+                || Move.onlyConfirms(edge, effect)
+                || Grants.isRemoval(edge.name(), effect);
     }
 
     /// Whether a hidden object holds the facts that a member states about itself.

@@ -218,7 +218,7 @@ public final class ExpiryCollector implements ExpiredKeys {
         var expired = find(time.expiry().millis(), settings.expiring().keys());
         var found = expired.size();
         hasStrong |= expired.removeIf(this::isStrong);
-        expired.removeIf(each -> settings.isEdge() && !EdgeRights.isOpen(each.location()));
+        expired.removeIf(each -> !mayChange(each.location()));
         if (2 * expired.size() < found) {
             nextSearch = time.steady().plus(settings.limits().reportEvery());
         }
@@ -291,11 +291,17 @@ public final class ExpiryCollector implements ExpiredKeys {
         return issuer.commit(new DueChanges<>(Work.DECIDE, expired, TransactionBuilder::collect));
     }
 
+    /// An edge leaves the keys that it only reads to the hubs.
+    private boolean mayChange(Location key) {
+        return !settings.isEdge() || EdgeRights.isOpen(data.ownScope(), key);
+    }
+
     private boolean mayEmpty(Location key) {
         var state = data.state;
         return Capability.WHOLE_VALUES.isIn(state.level())
                 && life.may(Work.DECIDE)
                 && !key.isReserved()
+                && mayChange(key)
                 && !state.isFilling()
                 && !state.isImporting(time.expiry())
                 && !state.strong().covers(key.bucket(), key.key());

@@ -33,7 +33,6 @@ import io.minidote.shard.Slots;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
-import io.minidote.state.ReservedBuckets;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
@@ -75,8 +74,6 @@ public final class Writer implements Issuer {
     }
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
-
-    private static final Response ONLY_AT_HUBS = new Response.Refused(ReservedBuckets.ONLY_AT_HUBS);
 
     /// Never sent: the request is made again, with dots left to its parts.
     private static final Response NEEDS_PARTS = new Response.Refused("too long for one frame");
@@ -400,7 +397,8 @@ public final class Writer implements Issuer {
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
         resources.shortage().begin(() -> postpone(id));
-        var outcome = intent.on(builder);
+        var outcome =
+                peers.isEdge() ? builder.runWithin(data.ownScope(), intent) : intent.on(builder);
         if (view != null) {
             builder.strongWrites().requireIfStrong(unchanged);
         }
@@ -417,6 +415,7 @@ public final class Writer implements Issuer {
                 && mayChangeKeys(builder, intent)) {
             outcome = new Intent.Outcome.Refused(ExpiryHold.READ_ONLY);
         } else if (builder.wantsGroup()
+                && !builder.hasLeftScope()
                 && !Intent.Outcome.DROPPED.equals(outcome)
                 && !(outcome instanceof Intent.Outcome.Expects)) {
             return strong.get()
@@ -533,8 +532,11 @@ public final class Writer implements Issuer {
         if (effects.isEmpty() && once.isEmpty() && builder.announced().isEmpty()) {
             return null;
         }
-        if (peers.isEdge() && EdgeRights.breach(self, effects, builder.announced()).isPresent()) {
-            return ONLY_AT_HUBS;
+        if (peers.isEdge()) {
+            var breach = rights().breach(effects, builder.announced());
+            if (breach.isPresent()) {
+                return breach.get().refusal();
+            }
         }
         if (!mayWrite(effects)) {
             return new Response.Refused(notYet());
@@ -604,6 +606,10 @@ public final class Writer implements Issuer {
         }
     }
 
+    private EdgeRights rights() {
+        return EdgeRights.of(self, data.membership());
+    }
+
     public void replyUpdated(CallId id, Object result) {
         shared.updated(id, result);
     }
@@ -635,8 +641,11 @@ public final class Writer implements Issuer {
         if (!life.may(Work.ISSUE)) {
             return Optional.of(life.loading());
         }
-        if (peers.isEdge() && EdgeRights.breach(self, transaction).isPresent()) {
-            return Optional.of(ONLY_AT_HUBS);
+        if (peers.isEdge()) {
+            var breach = rights().breach(transaction);
+            if (breach.isPresent()) {
+                return breach.map(EdgeRights.Breach::refusal);
+            }
         }
         var tagged = data.broadcast.tag(self, dots, data.delivered(), time.next(), transaction);
         var own = frames.encode(tagged);

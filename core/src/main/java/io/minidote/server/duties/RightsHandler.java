@@ -9,6 +9,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.DueChanges;
+import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.Issuer;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.RightsDemand;
@@ -203,7 +204,9 @@ public final class RightsHandler {
         var state = at(counter);
         if (!writes()
                 || !data.membership().remains(from)
-                || state.lastGiven(from, self) > question.known()) {
+                || state.lastGiven(from, self) > question.known()
+                || peers.isEdge(from)
+                        && !EdgeRights.isOpen(data.membership().scope(from), counter)) {
             return;
         }
         if (peers.serves(from) && state.spendable(self) < question.n()) {

@@ -72,11 +72,10 @@ final class EdgeGate {
         if (tagged.first().counter() > handedIn.getOrDefault(origin, 0L) || !judges(origin)) {
             return true;
         }
-        var breach = EdgeRights.breach(origin, inbox.preview(tagged));
-        if (breach.isPresent() && heldOrigins.administration(tagged.first(), breach.get())) {
+        var breach = EdgeRights.of(origin, data.membership()).breach(inbox.preview(tagged));
+        if (breach.isPresent() && heldOrigins.administration(tagged.first(), breach.get().deed())) {
             output.note(
-                    ("refusing the update %s of an edge, and all its later ones: it %s, but only hubs"
-                                    + " administer the cluster. Run minidote expel %s at a hub")
+                    "refusing the update %s of an edge, and all its later ones: it %s. Run minidote expel %s at a hub"
                             .formatted(tagged.first(), breach.get(), origin.name()));
         }
         return breach.isEmpty();

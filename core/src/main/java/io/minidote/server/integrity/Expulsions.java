@@ -1,7 +1,9 @@
 package io.minidote.server.integrity;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Bans;
+import io.minidote.membership.Grants;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -84,7 +86,14 @@ final class Expulsions implements Duty {
         return objection(name, request.force())
                 .<Response>map(Response.Refused::new)
                 .or(() -> issuer.issue(Bans.expulsion(name)))
+                .or(() -> removeGrant(replica.get()))
                 .orElse(new Response.Forgotten(replica.get()));
+    }
+
+    private Optional<Response> removeGrant(ReplicaId expelled) {
+        return peers.isOrWasEdge(expelled) && Capability.SCOPED_EDGES.isIn(data.level())
+                ? issuer.issue(Grants.removal(expelled.name()))
+                : Optional.empty();
     }
 
     private Optional<String> objection(String name, boolean force) {

@@ -3,6 +3,7 @@ package io.minidote.server.life;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CallId;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /// The request of an operator that this replica leaves the cluster, while it is carried out.
 ///
@@ -12,7 +13,9 @@ import java.time.Instant;
 /// later, it continues as a new replica.
 public final class Leave {
 
-    public final CallId id;
+    /// Null if no operator has asked: the edge leaves for another scope.
+    public final @Nullable CallId id;
+
     public final Instant deadline;
 
     /// Whether the node starts over after it has left.
@@ -24,7 +27,7 @@ public final class Leave {
     /// Whether the reachable members know of the request, and none of them leaves before this one.
     public boolean hasTurn;
 
-    public Leave(CallId id, Instant deadline, VectorClock needed, boolean rebuilds) {
+    public Leave(@Nullable CallId id, Instant deadline, VectorClock needed, boolean rebuilds) {
         this.id = id;
         this.deadline = deadline;
         this.needed = needed;

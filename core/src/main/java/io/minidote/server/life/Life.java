@@ -166,9 +166,11 @@ public final class Life implements LifeState {
     /// Ends this replica, because the members have confirmed its leave. After a rebuild the node
     /// starts over.
     public void left() {
-        var rebuilds = leave().orElseThrow().rebuilds;
+        var leave = leave().orElseThrow();
         stage = Stage.of(phase());
-        if (rebuilds) {
+        if (leave.id == null) {
+            startOver(self + " has a grant for another scope");
+        } else if (leave.rebuilds) {
             startOver("an operator rebuilds " + self);
         } else {
             endAndLog(new Ending.Left());

@@ -50,6 +50,7 @@ final class JoinHandler implements Duty {
     private final RemovalHandler removalHandler;
 
     private final UpgradeHandler upgradeHandler;
+    private final GrantHandler grants;
     private final FalseHistories histories;
     private Instant nextStep = Instant.EPOCH;
 
@@ -74,7 +75,9 @@ final class JoinHandler implements Duty {
             Issuer issuer,
             RemovalHandler removalHandler,
             UpgradeHandler upgradeHandler,
+            GrantHandler grants,
             FalseHistories histories) {
+        this.grants = grants;
         this.histories = histories;
         this.self = self;
         this.settings = settings;
@@ -208,6 +211,16 @@ final class JoinHandler implements Duty {
             removalHandler.tellForgotten(replica);
             return;
         }
+        switch (role.isEdge()
+                ? grants.judge(replica.name())
+                : new GrantHandler.Admission.With(role.scope())) {
+            case GrantHandler.Admission.With(var scope) -> admit(replica, brings, role.with(scope));
+            case GrantHandler.Admission.Refused(var why) ->
+                    output.send(replica.name(), new PeerMessage.Refused(why));
+        }
+    }
+
+    private void admit(ReplicaId replica, VectorClock brings, Role role) {
         if (role.isEdge() && isFullFor(replica.name())) {
             output.send(replica.name(), new PeerMessage.Refused(IS_FULL));
             return;
@@ -228,6 +241,7 @@ final class JoinHandler implements Duty {
                     .replaced(replica, data.membership())
                     .ifPresent(earlier -> issuer.issue(new Transaction.Forgotten(earlier)));
         } else if (upgradeHandler.admits(replica, role)
+                && grants.store(replica.name(), role.scope())
                 && issuer.issue(new Transaction.Joined(replica, brings, role)).isEmpty()) {
             upgradeHandler.joined(replica);
         }

@@ -1,6 +1,8 @@
 package io.minidote.server.members;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.Grants;
 import io.minidote.membership.LeaveTicket;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
@@ -29,6 +31,9 @@ import java.util.Set;
 
 /// Takes the steps of this replica's [Leave], in the order of the members' [LeaveTicket]s.
 ///
+/// An edge also leaves by itself when its grant differs from its scope. It then starts over, and
+/// its successor joins with the new scope.
+///
 /// Until its turn has come, a member accepts the updates of the others, and so confirms their
 /// steps. Only then does it give up its vote and its rights.
 ///
@@ -40,6 +45,12 @@ final class LeaveHandler {
 
     /// The time, in greetings, after which the confirmation of one member ends a leave.
     private static final int ALL_CONFIRM_WITHIN = 5;
+
+    /// The time, in greetings, for which an edge refuses writes to change its scope, and the pause
+    /// after an attempt that has failed.
+    private static final int CHANGES_SCOPE_WITHIN = 30;
+
+    private static final int CHANGES_SCOPE_AGAIN = 120;
 
     private final ReplicaId self;
     private final Life life;
@@ -64,6 +75,8 @@ final class LeaveHandler {
 
     /// The time of the announcement, once this replica has issued it.
     private Optional<Instant> announced = Optional.empty();
+
+    private Instant nextLookAtGrant = Instant.MIN;
 
     LeaveHandler(
             ReplicaId self,
@@ -125,9 +138,34 @@ final class LeaveHandler {
         } else if (isLast()) {
             output.reply(id, new Response.Refused(lastMember()));
         } else {
-            rightsHandler.beginLeave();
-            ticket = Optional.empty();
-            life.beginLeave(new Leave(id, deadline, data.delivered(), rebuilds));
+            begin(new Leave(id, deadline, data.delivered(), rebuilds));
+        }
+    }
+
+    private void begin(Leave leave) {
+        rightsHandler.beginLeave();
+        ticket = Optional.empty();
+        life.beginLeave(leave);
+    }
+
+    /// Clients can't write during a leave, so it begins only while the edge is online.
+    private void followGrant() {
+        if (!peers.isEdge() || time.steady().isBefore(nextLookAtGrant)) {
+            return;
+        }
+        nextLookAtGrant = time.steady().plus(time.greetings(1));
+        var granted = Grants.stored(data.get(Grants.key(self.name())));
+        if (granted.filter(scope -> !scope.equals(data.membership().scope(self))).isPresent()
+                && mayIssue()
+                && !life.isLeaving()
+                && !life.permits().has(Obstacle.REISSUING)
+                && peers.uplink().isPresent()) {
+            nextLookAtGrant = time.steady().plus(time.greetings(CHANGES_SCOPE_AGAIN));
+            output.note(
+                    "this edge has a grant for another scope (%s): it hands in its writes, and joins again"
+                            .formatted(granted.get()));
+            var deadline = time.now().plus(time.greetings(CHANGES_SCOPE_WITHIN));
+            begin(new Leave(null, deadline, data.delivered(), true));
         }
     }
 
@@ -143,6 +181,7 @@ final class LeaveHandler {
     }
 
     void step() {
+        followGrant();
         if (life.isLeaving()) {
             var leave = life.leave().get();
             if (life.hasAnnouncedLeave()) {
@@ -181,7 +220,7 @@ final class LeaveHandler {
         }
         if (isLate(leave)) {
             stay(leave, obstacle.orElse("its time is over"));
-        } else if (obstacle.isEmpty() && issuesNextStep()) {
+        } else if (obstacle.isEmpty() && issuesNextStep(leave)) {
             leave.needed = data.delivered();
         }
     }
@@ -217,15 +256,18 @@ final class LeaveHandler {
     /// heir.
     ///
     /// @return whether the members must receive the result before the next step
-    private boolean issuesNextStep() {
+    private boolean issuesNextStep(Leave leave) {
         return switch (rightsHandler.leave()) {
             case MORE -> false;
             case HANDED -> true;
-            case DONE, REFUSED -> announces();
+            case DONE, REFUSED -> announces(leave);
         };
     }
 
-    private boolean announces() {
+    private boolean announces(Leave leave) {
+        if (peers.isEdge() && !leave.rebuilds && Capability.SCOPED_EDGES.isIn(data.level())) {
+            var _ = issuer.issue(Grants.removal(self.name()));
+        }
         if (issuer.issue(new Transaction.Forgotten(self)).isEmpty()) {
             announced = Optional.of(time.steady());
         }
@@ -233,7 +275,15 @@ final class LeaveHandler {
     }
 
     private void stay(Leave leave, String why) {
-        output.reply(leave.id, new Response.Refused("this replica stays: " + why));
+        cancel(leave, "this replica stays: " + why);
+    }
+
+    private void cancel(Leave leave, String why) {
+        if (leave.id == null) {
+            output.note("the scope has not changed yet; " + why);
+        } else {
+            output.reply(leave.id, new Response.Refused(why));
+        }
         life.cancelLeave();
     }
 
@@ -245,10 +295,7 @@ final class LeaveHandler {
         if (behind.isEmpty() || isConfirmedByOne(leave)) {
             end(leave);
         } else if (isLate(leave)) {
-            var why = behind.get();
-            output.reply(
-                    leave.id, new Response.Refused("this replica comes back as a new one: " + why));
-            life.cancelLeave();
+            cancel(leave, "this replica comes back as a new one: " + behind.get());
             if (announced.isPresent() && !leave.rebuilds) {
                 // The others may have left, too. Then this data must not be archived.
                 life.renew("no member has confirmed the leave of " + self);
@@ -266,9 +313,9 @@ final class LeaveHandler {
     }
 
     private void end(Leave leave) {
-        if (leave.rebuilds) {
+        if (leave.id != null && leave.rebuilds) {
             output.replyNow(leave.id, new Response.Left()); // the node does not wait for the disk
-        } else {
+        } else if (leave.id != null) {
             output.reply(leave.id, new Response.Left());
         }
         life.left();

@@ -58,6 +58,7 @@ public final class Members implements Admissions {
     /// expelled.
     private final RemovalDecision removalDecision;
 
+    private final GrantHandler grants;
     private final JoinHandler joins;
     private final LeaveHandler leaves;
 
@@ -142,6 +143,7 @@ public final class Members implements Admissions {
         folds = new FoldHandler(life, peers, time, knowledge, data, exchange, merges, writer);
         upgrades =
                 new UpgradeHandler(self, settings, life, peers, data, output, writer, writer.limit);
+        grants = new GrantHandler(settings, life, peers, data, writer);
         joins =
                 new JoinHandler(
                         self,
@@ -158,6 +160,7 @@ public final class Members implements Admissions {
                         writer,
                         removals,
                         upgrades,
+                        grants,
                         histories);
         reissueFloor = new ReissueFloor(time, data);
         reissues =
@@ -186,6 +189,7 @@ public final class Members implements Admissions {
     /// name of a removed member.
     public void step() {
         issuer.perform(absentEdges);
+        issuer.perform(grants);
         issuer.perform(removals);
         issuer.perform(folds);
         folds.sweep();
@@ -235,6 +239,11 @@ public final class Members implements Admissions {
     /// Holds the format level or releases it, and returns the reason if that is refused.
     public Optional<Response> changeHold(boolean holds) {
         return upgrades.changeHold(holds);
+    }
+
+    /// Stores a grant, and returns the reason if that is refused.
+    public Optional<Response> grant(Input.Grant request) {
+        return grants.change(request);
     }
 
     public void reissue(Input.Reissue request) {

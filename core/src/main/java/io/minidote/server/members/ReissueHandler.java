@@ -242,7 +242,9 @@ final class ReissueHandler {
                 keys,
                 new Stamp(first, first, before(first), time(update)),
                 time.expiry(),
-                effect -> data.membership().isEdge(self) && !EdgeRights.allows(self, effect));
+                effect ->
+                        data.membership().isEdge(self)
+                                && !EdgeRights.of(self, data.membership()).allows(effect));
     }
 
     private VectorClock before(Dot first) {

@@ -244,6 +244,11 @@ public final class JGroupsLink implements Link {
     }
 
     @Override
+    public boolean isEdge(String peer) {
+        return peers.find(peer).filter(it -> it.role().isEdge()).isPresent();
+    }
+
+    @Override
     public boolean isDown(String name) {
         var hub = uplink.flatMap(it -> it.status().hub());
         return peers.find(name)

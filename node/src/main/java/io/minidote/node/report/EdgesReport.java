@@ -4,6 +4,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.EdgeStatus.Visit;
 import io.minidote.replica.Status;
 import io.minidote.runtime.Readable;
+import io.minidote.scope.EdgeScope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,6 +28,22 @@ public record EdgesReport(SortedMap<ReplicaId, Visit> edges) {
         var edges = new TreeMap<>(replica.edges().edges());
         edges.keySet().retainAll(replica.membership().remaining());
         return new EdgesReport(edges);
+    }
+
+    /// The edges of each scope. An edge knows only its own.
+    static List<String> scopes(Status replica) {
+        var membership = replica.membership();
+        var self = replica.self();
+        var names = new LinkedHashMap<EdgeScope, List<String>>();
+        membership.remaining().stream()
+                .filter(membership::isEdge)
+                .filter(edge -> !membership.isEdge(self) || membership.counts(self, edge))
+                .forEach(edge ->
+                        names.computeIfAbsent(membership.scope(edge), _ -> new ArrayList<>())
+                                .add(edge.name()));
+        var lines = new ArrayList<String>();
+        names.forEach((scope, edges) -> lines.add(String.join(", ", edges) + ": " + scope));
+        return lines;
     }
 
     static SequencedMap<String, Object> values(Visit visit) {

@@ -223,6 +223,7 @@ public record MembersReport(
         if (!role.site().isEmpty()) {
             values.put("site", role.site());
         }
+        values.put("scope", role.scope().toString());
         contact(edge).ifPresent(contact -> values.putAll(EdgesReport.values(contact)));
         return values;
     }

@@ -208,6 +208,10 @@ public final class StatusText {
         if (!edges.isEmpty()) {
             facts.put("edges", String.join("\n" + " ".repeat(NAME_WIDTH + 1), edges));
         }
+        var scopes = EdgesReport.scopes(replica);
+        if (!scopes.isEmpty()) {
+            facts.put("scopes", String.join("\n" + " ".repeat(NAME_WIDTH + 1), scopes));
+        }
         new CopiesReport(replica.copies()).line().ifPresent(line -> facts.put("copies", line));
         if (!report.strong().isEmpty()) {
             facts.put("strong", report.strong().line());

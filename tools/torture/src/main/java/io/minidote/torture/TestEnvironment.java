@@ -45,6 +45,9 @@ import java.util.stream.Collectors;
 /// inside this process. Closing it removes all of them, however the run ends.
 final class TestEnvironment implements AutoCloseable {
 
+    /// Edges have the database of the clients, and no other.
+    private static final String GRANTS = "* write 0/* channel * index *";
+
     /// For a digest, a node reads all its data.
     private static final Duration ASKING = Duration.ofSeconds(90);
 
@@ -144,6 +147,8 @@ final class TestEnvironment implements AutoCloseable {
         arena.cast().site(name).ifPresent(site -> all.add("--node-site=" + site));
         if (arena.cast().edges().contains(name)) {
             all.add("--node-role=edge");
+        } else if (!arena.cast().edges().isEmpty()) {
+            all.add("--edge-grants=" + GRANTS);
         }
         arena.nodes().add(name, all);
     }
@@ -156,6 +161,7 @@ final class TestEnvironment implements AutoCloseable {
         var ports = network.ports(name);
         var settings = arena.nodes().settings();
         arena.cast().site(name).ifPresent(site -> settings.put("node.site", site));
+        settings.put("edge.grants", GRANTS);
         settings.putAll(
                 Map.of(
                         "node.name",

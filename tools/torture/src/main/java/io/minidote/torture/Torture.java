@@ -375,7 +375,7 @@ public final class Torture {
             throws IOException, InterruptedException {
         var arena = site.arena();
         var agreement =
-                new Agreement(site.witnesses())
+                new Agreement(site.witnesses(), cast.edges())
                         .await(options.full() ? AGREEING_WHEN_FULL : AGREEING);
         report.add(List.of(agreement.clocks(), agreement.states()));
         var ages = clients.stream().mapToInt(Client::age).max().orElse(0) + 1;

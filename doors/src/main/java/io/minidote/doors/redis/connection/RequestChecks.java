@@ -6,6 +6,7 @@ import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.access.RequestAccess;
+import io.minidote.doors.redis.access.RequestScope;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.backpressure.Throttle;
 import io.minidote.doors.redis.client.Client;
@@ -26,6 +27,7 @@ import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.scope.EdgeScope;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,6 +57,8 @@ final class RequestChecks {
 
     /// Whether only reads may begin here, and the primary runs all other commands.
     private boolean runsOnlyReads;
+
+    private EdgeScope scope = EdgeScope.ALL;
 
     /// The client's user if only its rights can keep an ordinary command from beginning.
     private Optional<User> cleared = Optional.empty();
@@ -97,7 +101,8 @@ final class RequestChecks {
         }
         if (cleared.isEmpty()
                 || runsOnlyReads && !route.isRead()
-                || RequestSlots.redirection(route.command(), request).isPresent()) {
+                || RequestSlots.redirection(route.command(), request).isPresent()
+                || RequestScope.refusal(scope, route.command(), request).isPresent()) {
             return false;
         }
         var user = cleared.get();
@@ -111,6 +116,7 @@ final class RequestChecks {
 
     private void check() {
         runsOnlyReads = !moves.runsAll();
+        scope = door.replica().scope();
         var isFree =
                 (!runsOnlyReads || moves.runsReads())
                         && !isSubscriber.getAsBoolean()
@@ -171,7 +177,10 @@ final class RequestChecks {
         if (command.has(Trait.ONLY_AT_HUBS) && door.isEdge()) {
             return Optional.of(Errors.ONLY_AT_HUBS);
         }
-
+        var foreign = RequestScope.refusal(door.replica().scope(), command, request);
+        if (foreign.isPresent()) {
+            return foreign;
+        }
         var move = door.replica().view().move();
         var absent =
                 move.takesReads()

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.script;
 import io.minidote.base.Bytes;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.Login;
+import io.minidote.doors.redis.access.RequestScope;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
@@ -180,6 +181,10 @@ final class ScriptRun {
         if (command.has(Trait.ONLY_AT_HUBS)
                 && (request.door().isEdge() || attempt.conditions().isForEdge())) {
             return Optional.of(Errors.ONLY_AT_HUBS);
+        }
+        var foreign = RequestScope.refusal(attempt.conditions().scope(), command, asked);
+        if (foreign.isPresent()) {
+            return foreign;
         }
         var shards = request.door().shards();
         if (shards != null) {

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.budget.HeapFull;
 import io.minidote.clock.CausalReader;
 import io.minidote.doors.heap.Charges;
+import io.minidote.doors.redis.access.RequestScope;
 import io.minidote.doors.redis.access.UserRights;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Errors;
@@ -128,6 +129,10 @@ public final class Evaluation implements Function<Bytes, Intent> {
         }
         if (command.has(Trait.ONLY_AT_HUBS) && attempt.conditions().isForEdge()) {
             return Errors.ONLY_AT_HUBS;
+        }
+        var foreign = RequestScope.refusalInGroup(attempt.conditions().scope(), command, request);
+        if (foreign.isPresent()) {
+            return foreign.get();
         }
         return reading.isPresent()
                 ? reading.get().answer(attempt, request)

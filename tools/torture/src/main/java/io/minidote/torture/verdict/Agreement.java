@@ -36,7 +36,12 @@ public final class Agreement {
 
     private final List<Witness> witnesses;
 
-    public Agreement(List<Witness> witnesses) {
+    private final List<String> edges;
+
+    /// @param witnesses the first is a hub
+    /// @param edges the nodes that have only database 0
+    public Agreement(List<Witness> witnesses, List<String> edges) {
+        this.edges = List.copyOf(edges);
         this.witnesses = List.copyOf(witnesses);
     }
 
@@ -83,7 +88,8 @@ public final class Agreement {
         var findings = new ArrayList<String>();
         var first = digests.getFirst();
         for (var digest : digests) {
-            if (!digest.buckets().equals(first.buckets())) {
+            var isEdge = edges.contains(digest.node());
+            if (!comparable(digest, isEdge).equals(comparable(first, isEdge))) {
                 findings.add(
                         "%s holds %s and %s holds %s, at the same clock"
                                 .formatted(
@@ -105,6 +111,13 @@ public final class Agreement {
                         "all nodes have equal digests of each bucket",
                         (long) first.buckets().size() * digests.size(),
                         findings));
+    }
+
+    /// An edge has only parts of the reserved buckets.
+    private static List<String> comparable(Digest digest, boolean withEdge) {
+        return digest.buckets().stream()
+                .filter(line -> !withEdge || !line.startsWith("bucket minidote:"))
+                .toList();
     }
 
     private List<Digest> digests(VectorClock stable) throws IOException {
