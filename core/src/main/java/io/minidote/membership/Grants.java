@@ -13,6 +13,10 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The scopes with which edges may join, by their names.
@@ -89,6 +93,26 @@ public final class Grants {
                                         Optional.of(EdgeScope.ALL)
                                                 .filter(_ -> wasEdge(name, membership)));
         return own.or(() -> settings.of(FirstGrants.ANY_NAME));
+    }
+
+    /// The edges that have a grant, with their scopes.
+    ///
+    /// @param keys all of [Upgrade#BUCKET]
+    public static SortedMap<String, EdgeScope> all(
+            List<Bytes> keys,
+            Function<Key<LastWriterWinsRegister, Operation, Operation>, LastWriterWinsRegister>
+                    data,
+            FirstGrants settings,
+            Membership membership) {
+        var names = new TreeSet<>(settings.byName().keySet());
+        membership.edges().keySet().forEach(edge -> names.add(edge.name()));
+        keys.forEach(key -> nameOf(key).ifPresent(names::add));
+        var grants = new TreeMap<String, EdgeScope>();
+        for (var name : names) {
+            of(name, data.apply(key(name)), settings, membership)
+                    .ifPresent(scope -> grants.put(name, scope));
+        }
+        return grants;
     }
 
     private static boolean wasEdge(String name, Membership membership) {

@@ -182,6 +182,10 @@ public sealed interface Input {
     /// Holds the format level, or releases it. Answered with [Response.Inspected].
     record ChangeLevelHold(CallId id, boolean holds) implements Request {}
 
+    /// Has an edge start over without a leave, because all hubs of its cluster are lost. Answered
+    /// with [Response.Left].
+    record Rejoin(CallId id) implements Request {}
+
     /// Stores the grant of an edge; [EdgeScope#NONE] removes it. Answered with
     /// [Response.Inspected].
     record Grant(CallId id, String name, EdgeScope scope) implements Request {}

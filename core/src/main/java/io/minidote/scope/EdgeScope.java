@@ -239,7 +239,7 @@ public record EdgeScope(
         if (signingKeys) {
             parts.add(List.of("signing-keys"));
         }
-        return parts;
+        return List.copyOf(parts);
     }
 
     /// Such as `write shop17:*, read product:*`.

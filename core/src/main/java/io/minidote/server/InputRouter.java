@@ -217,6 +217,7 @@ final class InputRouter {
                             members.changeHold(holds)
                                     .orElseGet(
                                             () -> new Response.Inspected(statusSources.status())));
+            case Input.Rejoin(var id) -> members.rejoin(id);
             case Input.Grant grant ->
                     output.reply(
                             grant.id(),

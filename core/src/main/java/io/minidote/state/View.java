@@ -6,10 +6,15 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.membership.Grants;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
+import io.minidote.scope.EdgeScope;
+import io.minidote.scope.FirstGrants;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /// The state that one read sees: exactly the events in `clock`, all of them on disk. It is
@@ -165,6 +170,13 @@ public record View(
     /// Visits the keys of a bucket that clients see, in any order.
     public void forEachKey(Bytes bucket, Consumer<Bytes> action) {
         objects.forEachKey(bucket, time, action);
+    }
+
+    /// See [Grants#all].
+    public SortedMap<String, EdgeScope> grants(FirstGrants settings) {
+        var keys = new ArrayList<Bytes>();
+        forEachKey(Upgrade.BUCKET, keys::add);
+        return Grants.all(keys, this::read, settings, membership);
     }
 
     public Bucket bucket(Bytes bucket) {

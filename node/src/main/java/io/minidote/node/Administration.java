@@ -53,7 +53,7 @@ public final class Administration {
                     + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed],"
                     + " expel NAME [--force], poison KEY, cut NAME,"
                     + " heal NAME|all [--timeout DURATION], found, strong add|remove|list|restart,"
-                    + " grant set|remove|show|list, hold-level, release-level";
+                    + " grant set|remove|show|list, rejoin SAVED RESTORED, hold-level, release-level";
 
     private static final String FORCE = "--force";
     private static final String DISK_DESTROYED = "--disk-destroyed";
@@ -80,7 +80,7 @@ public final class Administration {
     }
 
     private void run(String word, List<String> more, Consumer<Answer> answer) {
-        if (List.of("digest", "grant", "strong").contains(word)
+        if (List.of("digest", "grant", "rejoin", "strong").contains(word)
                 && node.isStarted()
                 && node.memoryGuard().isMerging()) {
             throw refusal("no %s now: this node merges or reloads its data", word);
@@ -95,6 +95,7 @@ public final class Administration {
             case "strong" ->
                     later("strong", answer, () -> new StrongAdministration(node).run(more));
             case "grant" -> later("grant", answer, () -> new GrantAdministration(node).run(more));
+            case "rejoin" -> later("rejoin", answer, () -> new Rejoining(node).run(more));
             case "expel" -> expel(more, answer);
             case "hold-level", "release-level" -> changeHold(word, more, answer);
             case "poison" -> answer.accept(poison(more));

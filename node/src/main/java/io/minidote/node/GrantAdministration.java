@@ -4,7 +4,6 @@ import io.minidote.base.Excerpt;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Grants;
-import io.minidote.membership.Upgrade;
 import io.minidote.node.Administration.Answer;
 import io.minidote.node.report.ReportJson;
 import io.minidote.replica.Input;
@@ -17,9 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -158,7 +154,7 @@ final class GrantAdministration {
             throw usage(words);
         }
         var view = node.view();
-        var grants = all(view);
+        var grants = view.grants(settings());
         if (isJson) {
             var values = new LinkedHashMap<String, Object>();
             grants.forEach((name, scope) -> values.put(name, scope.words()));
@@ -169,15 +165,6 @@ final class GrantAdministration {
                 : grants.entrySet().stream()
                         .map(grant -> line(grant.getKey(), grant.getValue(), view))
                         .collect(Collectors.joining("\n"));
-    }
-
-    private SortedMap<String, EdgeScope> all(View view) {
-        var names = new TreeSet<>(settings().byName().keySet());
-        view.membership().edges().keySet().forEach(edge -> names.add(edge.name()));
-        view.forEachKey(Upgrade.BUCKET, key -> Grants.nameOf(key).ifPresent(names::add));
-        var grants = new TreeMap<String, EdgeScope>();
-        names.forEach(name -> granted(name, view).ifPresent(scope -> grants.put(name, scope)));
-        return grants;
     }
 
     private FirstGrants settings() {

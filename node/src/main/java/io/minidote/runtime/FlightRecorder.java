@@ -124,6 +124,7 @@ final class FlightRecorder {
             case Input.TimeFloorFound(var floor) -> Entry.of("time floor found", floor);
             case Input.ReportsFound(var reports) -> Entry.of("reports found", reports.size());
             case Input.WantLevelHold(var holds) -> Entry.of("want level hold", holds);
+            case Input.Rejoin _ -> Entry.of("rejoin");
             case Input.Grant(_, var name, _) -> Entry.of("grant", name);
             case Input.ChangeLevelHold(_, var holds) -> Entry.of("level hold", holds);
             case Input.Verify _ -> Entry.of("verify");

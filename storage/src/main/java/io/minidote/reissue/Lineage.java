@@ -70,6 +70,16 @@ final class Lineage {
         return Divergence.read(archives.notesOn(origin), origin, next);
     }
 
+    /// Present if the updates of `origin` are those of a cluster that a restore has replaced.
+    Optional<LostCluster> lostCluster(ReplicaId origin) throws IOException {
+        for (var archive : archives.setAside()) {
+            if (origins(archive).contains(origin)) {
+                return LostCluster.read(archives.notesOn(archive));
+            }
+        }
+        return Optional.empty();
+    }
+
     /// The events of `origin` that the cluster has, as soon as that is certain: when the origin is
     /// retired, or when it was a copy and the cluster has the events of its original instead.
     ///
@@ -79,8 +89,10 @@ final class Lineage {
         var fork = divergence(origin);
         var retirement = view.membership().retired().get(origin);
         if (fork.isEmpty()) {
+            var saved = lostCluster(origin).map(lost -> lost.saved().get(origin)).orElse(0L);
             return Optional.ofNullable(retirement)
-                    .map(it -> new CommonPast.Bounds(it.at(), it.at()));
+                    .map(it -> Math.max(it.at(), saved))
+                    .map(has -> new CommonPast.Bounds(has, has));
         }
         var claimed = fork.get().common();
         var theirs = RunHistory.read(view.read(RunHistory.key(origin)).value());

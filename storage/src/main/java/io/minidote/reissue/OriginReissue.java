@@ -60,6 +60,7 @@ final class OriginReissue implements Closeable {
 
     private final CommonPast.Bounds common;
     private final Optional<Divergence> divergence;
+    private final Optional<LostCluster> lostCluster;
 
     /// The replicas that may have reissued the updates before.
     private final List<ReplicaId> since;
@@ -104,8 +105,11 @@ final class OriginReissue implements Closeable {
         this.dots = dots;
         membership = view.membership();
         this.common = common;
+        lostCluster = lineage.lostCluster(origin);
         Invariant.check(
-                common.certain() <= Math.min(view.clock().get(origin), common.possible()),
+                lostCluster.isPresent()
+                        || common.certain()
+                                <= Math.min(view.clock().get(origin), common.possible()),
                 "the cluster has %d events of %s, and shares %s with it",
                 view.clock().get(origin),
                 origin,
@@ -184,7 +188,11 @@ final class OriginReissue implements Closeable {
     /// release has listed single changes. Unless that release has reissued the rest, it is listed
     /// again as a whole.
     private void addSection(Tagged<Transaction> section) throws IOException {
-        var named = divergence.map(point -> point.renamed(section)).orElse(section);
+        var named =
+                divergence
+                        .map(point -> point.renamed(section))
+                        .or(() -> lostCluster.map(lost -> lost.moved(section)))
+                        .orElse(section);
         var changes =
                 named.payload()
                         .only(effect -> !Upgrade.isAnnouncement(effect.key()) || isCommand(effect))

@@ -37,7 +37,11 @@ class EdgeApplicationTest {
 
     @Test
     void itRestartsWithoutItsHubAndMergesItsSessionsAndCachesLater() {
-        var centre = application("centre").withPropertyValues("minidote.peer.port=" + hubPort);
+        var centre =
+                application("centre")
+                        .withPropertyValues(
+                                "minidote.peer.port=" + hubPort,
+                                "minidote.edge.grants=shop17 write spring-*/* signing-keys");
         var shop = application("shop17").withPropertyValues("minidote.node.role=edge");
         centre.run(hub -> {
             awaitHealth(hub);

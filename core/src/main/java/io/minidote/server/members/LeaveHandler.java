@@ -128,6 +128,17 @@ final class LeaveHandler {
         }
     }
 
+    /// Starts over without a leave: no hub is left that could confirm it.
+    void rejoin(CallId id) {
+        if (life.hasEnded() || life.isLeaving() || life.permits().has(Obstacle.REISSUING)) {
+            output.replyNow(id, life.loading());
+        } else {
+            output.replyNow(id, new Response.Left());
+            life.startOver(
+                    "an operator has restored the cluster of %s from a backup".formatted(self));
+        }
+    }
+
     void leave(CallId id, Instant deadline, boolean rebuilds) {
         if (!life.isComplete() || life.hasEnded()) {
             output.reply(id, life.loading());

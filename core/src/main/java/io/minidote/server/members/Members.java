@@ -232,6 +232,10 @@ public final class Members implements Admissions {
         leaves.rebuild(request, donors);
     }
 
+    public void rejoin(CallId id) {
+        leaves.rejoin(id);
+    }
+
     public void wantHold(boolean holds) {
         upgrades.wantHold(holds);
     }

@@ -114,6 +114,7 @@ public final class BackupCommand implements Callable<Integer> {
                             Optional.of(protection),
                             savesUsers && !UserList.differing(lists).isEmpty());
             var patterns = BackupPatterns.of(shards, err);
+            var grants = BackupGrants.of(shards.all().getFirst().connection());
             var progress = new Progress(err, err);
             var total =
                     views.stream().allMatch(view -> view.bytes() >= 0)
@@ -175,6 +176,7 @@ public final class BackupCommand implements Callable<Integer> {
                     }
                 }
                 patterns.write(backup);
+                grants.write(backup);
                 return new Saved(keys, backup.complete());
             }
         } catch (FileSystemException failed) {

@@ -25,6 +25,10 @@ public final class BackupContents {
     final UserList users = new UserList();
     final SavedAccess access;
     final BackupPatterns patterns = new BackupPatterns();
+    final BackupGrants grants = new BackupGrants();
+
+    /// The clock of the saved moment, as text.
+    final String clock;
 
     /// The keys whose data is damaged, or of a later release.
     final KeyNotes damaged = new KeyNotes();
@@ -53,11 +57,14 @@ public final class BackupContents {
                         users.rules().put(entry.key(), entry.data());
                     } else if (entry.isPattern()) {
                         patterns.add(entry);
+                    } else if (entry.isGrant()) {
+                        grants.add(entry);
                     } else if (!add(entry, thoroughly)) {
                         damaged.add(entry.name(), "");
                     }
                 });
         access = SavedAccess.read(head);
+        clock = head.split(" ", 2)[0];
     }
 
     private String read(BackupFile.Visitor visitor) throws IOException {

@@ -58,7 +58,7 @@ public final class BackupFile {
         }
     }
 
-    /// A key, a portion of a large key, a user, or a pattern of strong keys.
+    /// A key, a portion of a large key, a user, a pattern of strong keys, or a grant.
     ///
     /// @param expires in milliseconds since 1970; 0 without an expiry
     public record Entry(String bucket, String key, long expires, String data) {
@@ -79,8 +79,12 @@ public final class BackupFile {
             return bucket.equals(BackupPatterns.BUCKET);
         }
 
+        boolean isGrant() {
+            return bucket.equals(BackupGrants.BUCKET);
+        }
+
         boolean isKey() {
-            return !isUser() && !isPattern();
+            return !isUser() && !isPattern() && !isGrant();
         }
 
         boolean isPortion() {
@@ -155,7 +159,7 @@ public final class BackupFile {
         private final DataOutputStream out;
         private long entries;
 
-        /// @param head the clock, which is only informative, and the words of [SavedAccess]
+        /// @param head the clock, and the words of [SavedAccess]
         public Writer(Path name, String head) throws IOException {
             file = new OutputFile(name);
             compressed = new QuickGzip(file);

@@ -68,6 +68,13 @@ public final class RestoreCommand implements Callable<Integer> {
     private List<String> patterns = new ArrayList<>();
 
     @Option(
+            names = "--edges",
+            description =
+                    "After the loss of all hubs: also restore the grants, and print the command by which each edge joins"
+                            + " this cluster and hands in the writes that the backup lacks.")
+    private boolean edges;
+
+    @Option(
             names = "--check",
             description =
                     "Change nothing: only check the file, and with --flush that the cluster can take it.")
@@ -127,6 +134,10 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new ParameterException(
                     line,
                     "--match changes only the matching keys, so it can't have --flush or --users");
+        }
+        if (edges && (!patterns.isEmpty() || file == null)) {
+            throw new ParameterException(
+                    line, "--edges needs a whole backup, so it can't have --match or --moment");
         }
         if (file != null && !InputFile.isStream(file)) {
             return runOnMatches(file).number();
@@ -283,6 +294,7 @@ public final class RestoreCommand implements Callable<Integer> {
         list("not deleted", undeleted);
         list("not restored", unrestored);
         var hasPatterns = restorePatterns(backup.patterns, shares);
+        var hasGrants = restoreGrants(backup, shares.getFirst().shard().connection());
         for (var share : shares) {
             share.users().restore();
         }
@@ -292,7 +304,7 @@ public final class RestoreCommand implements Callable<Integer> {
         } else if (count > 0 && patterns.isEmpty()) {
             say("the backup also has %,d users, which --users restores", count);
         }
-        return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
+        return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns && hasGrants
                 ? ExitCode.OK
                 : ExitCode.FAILED;
     }
@@ -315,6 +327,29 @@ public final class RestoreCommand implements Callable<Integer> {
                     "restored %,d patterns of strong keys; fencing numbers since the backup will repeat",
                     strong.count());
         }
+        return problems.isEmpty();
+    }
+
+    /// They precede the users, too.
+    ///
+    /// @return whether there was no problem
+    private boolean restoreGrants(BackupContents backup, RespConnection connection)
+            throws IOException {
+        var count = backup.grants.count();
+        if (!edges) {
+            if (count > 0) {
+                say(
+                        "the backup also has the grants of %,d edges; after the loss of all hubs, restore with --edges",
+                        count);
+            }
+            return true;
+        }
+        var problems = backup.grants.restore(connection);
+        problems.forEach(each -> spec.commandLine().getErr().println("no grant for " + each));
+        say("restored the grants of %,d edges. Run this at each edge:", count - problems.size());
+        say(
+                "  minidote admin rejoin '%s' '%s'",
+                backup.clock, connection.call("MINIDOTE.CLOCK", "NODE").orFail().text());
         return problems.isEmpty();
     }
 

@@ -14,6 +14,9 @@ import java.util.function.BooleanSupplier;
 /// Decides which callers this node accepts, and takes the addresses that they report.
 final class CallerAdmission implements Inbound.Host {
 
+    private static final String REJOIN =
+            ", so the writes of this edge reach no hub. If the hubs were restored from a backup, run the command at this edge that minidote restore --edges prints";
+
     private final LocalPeer self;
     private final KnownNodes peers;
     private final PeerDiscovery discovery;
@@ -92,8 +95,12 @@ final class CallerAdmission implements Inbound.Host {
         var mine = standing.cluster();
         if (mine != 0 && caller.cluster() != 0 && caller.cluster() != mine) {
             throw refusal(
-                    "%s belongs to cluster %016x, %s to cluster %016x",
-                    caller.address(), caller.cluster(), self.name(), mine);
+                    "%s belongs to cluster %016x, %s to cluster %016x%s",
+                    caller.address(),
+                    caller.cluster(),
+                    self.name(),
+                    mine,
+                    caller.role().isEdge() ? REJOIN : "");
         }
         if (caller.name().equals(self.name())) {
             throw refusal(

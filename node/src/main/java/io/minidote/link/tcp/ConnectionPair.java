@@ -34,6 +34,8 @@ final class ConnectionPair {
     private final AtomicBoolean isEnding = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
 
+    private volatile boolean wasLost;
+
     ConnectionPair(LocalPeer self, Peer peer, Introduction introduction, Inbound inbound) {
         this.self = self;
         this.peer = peer;
@@ -136,8 +138,14 @@ final class ConnectionPair {
         }
     }
 
+    /// Whether it has ended because nothing came through.
+    boolean wasLost() {
+        return wasLost;
+    }
+
     private void lose(String what, Duration time) {
         if (!isEnding.get()) {
+            wasLost = true;
             LOG.info(
                     "{} ends its link to {}: {} {} s",
                     self.name(),

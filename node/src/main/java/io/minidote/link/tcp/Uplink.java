@@ -50,6 +50,13 @@ final class Uplink implements Runnable {
     private static final String EARLIER_RELEASE =
             "it speaks version %d of the peer protocol".formatted(LinkFrame.EDGE_VERSION);
 
+    /// Small packets pass such a path, so each connection opens, and stalls at its first large one.
+    private static final String LARGE_PACKETS =
+            "the path may drop large packets: lower the MTU of this device, clamp the MSS at its router, or set net.ipv4.tcp_mtu_probing=1 here and at the hubs";
+
+    /// The number of uplinks in a row that stall soon, after which the log suspects the path.
+    private static final int SUSPICIOUS_STALLS = 3;
+
     private enum Outcome {
         /// The next address is worth a call.
         PASSED,
@@ -84,6 +91,8 @@ final class Uplink implements Runnable {
     private final Set<Place> refusing = new HashSet<>();
 
     private long offlineSince = System.nanoTime();
+
+    private int stalls;
 
     /// Whether this round repeats the one before.
     private boolean isRepetition;
@@ -187,7 +196,7 @@ final class Uplink implements Runnable {
             resolved.put(place, lookup.addresses(place.host()));
         } catch (IOException unknown) {
             if (!resolved.containsKey(place)) {
-                failed(candidate, unknown);
+                failed(candidate, unknown, "");
             }
         }
         return resolved.getOrDefault(place, List.of()).stream()
@@ -206,8 +215,10 @@ final class Uplink implements Runnable {
 
     private Outcome call(Candidate candidate, InetAddress address) throws InterruptedException {
         var out = client(candidate, address, LinkFrame.Way.OUT);
+        var isIntroduced = false;
         try {
             var answer = introduce(out, candidate.name());
+            isIntroduced = true;
             if (candidate.name().isEmpty()) {
                 remember(socket(candidate, address), answer);
             }
@@ -228,7 +239,15 @@ final class Uplink implements Runnable {
         } catch (Inbound.Refused refused) {
             return refused(candidate.place(), refused.why);
         } catch (Exception broken) {
-            failed(candidate, broken);
+            // A connection that does not open fails earlier.
+            var limit = self.options().edgePace().handshake().toNanos();
+            var hasStalled = !isIntroduced && System.nanoTime() - out.openedAt >= limit;
+            failed(
+                    candidate,
+                    broken,
+                    hasStalled
+                            ? ": the connection opens, so the hub hangs, or " + LARGE_PACKETS
+                            : "");
             return Outcome.PASSED;
         } finally {
             out.abandon();
@@ -308,9 +327,18 @@ final class Uplink implements Runnable {
             peer.closed(inbound);
             var hasLasted = System.nanoTime() - began >= LASTING.toNanos();
             choice.ended(candidate, hasLasted);
+            countStall(pair.wasLost(), System.nanoTime() - began);
             offlineSince = hasLasted ? System.nanoTime() : offlineSince;
         } finally {
             back.abandon();
+        }
+    }
+
+    private void countStall(boolean wasLost, long nanos) {
+        var isEarly = nanos < 2 * self.options().edgePace().silence().toNanos();
+        stalls = wasLost && isEarly ? stalls + 1 : 0;
+        if (stalls == SUSPICIOUS_STALLS) {
+            LOG.warn("{} uplinks in a row have opened and then stalled; {}", stalls, LARGE_PACKETS);
         }
     }
 
@@ -347,7 +375,7 @@ final class Uplink implements Runnable {
     }
 
     /// Logs the failure of each address once in an outage.
-    private void failed(Candidate candidate, Exception cause) {
+    private void failed(Candidate candidate, Exception cause, String advice) {
         var place = candidate.place();
         isLastSilent |= choice.last().filter(candidate::equals).isPresent() && isOfLine(cause);
         var isNamed = !candidate.name().isEmpty();
@@ -356,11 +384,12 @@ final class Uplink implements Runnable {
             refusals.welcome(place);
         }
         var text =
-                "this edge cannot connect to %s at %s (%s)"
+                "this edge cannot connect to %s at %s (%s)%s"
                         .formatted(
                                 isNamed ? candidate.name() : "a hub",
                                 place,
-                                Reachability.why(cause));
+                                Reachability.why(cause),
+                                advice);
         var address = new PeerAddress(isNamed ? candidate.name() : "hub", place);
         if (failures.put(place.toString(), new Unreachable(address, false, text)) == null
                 && !isClosed) {

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.broadcast.ExchangeLimits;
@@ -25,6 +26,7 @@ import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.doors.users.StarterData;
 import io.minidote.doors.users.Users;
 import io.minidote.membership.Upgrade;
+import io.minidote.scope.FirstGrants;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -117,6 +119,7 @@ public final class BackupReads {
         return switch (request.keyword(1)) {
             case "LIMITS" -> limits();
             case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.views.get());
+            case "GRANTS" -> grants(open == null ? client.replica().view() : open.views.get());
             case "BEGIN" ->
                     request.size() == 3 && request.isKeyword(2, "KEYS")
                             ? begin(request, client.replica()::view, false)
@@ -126,6 +129,19 @@ public final class BackupReads {
             case "END" -> end() ? Answer.OK : NONE_OPEN;
             default -> Errors.SYNTAX;
         };
+    }
+
+    /// The name of each edge with a grant, and the bytes of its scope.
+    private static Answer grants(View view) {
+        var words = new ArrayList<Answer>();
+        view.grants(FirstGrants.NONE)
+                .forEach((name, scope) -> {
+                    var out = new ByteWriter();
+                    scope.write(out);
+                    words.add(new Answer.Bulk(Bytes.of(name)));
+                    words.add(new Answer.Bulk(out.toBytes()));
+                });
+        return new Answer.Many(words);
     }
 
     private Answer next(Moment export) {

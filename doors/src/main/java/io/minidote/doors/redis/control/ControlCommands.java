@@ -207,7 +207,7 @@ public final class ControlCommands {
 
     public static final Command EXPORT =
             MINIDOTE.talk(
-                    "minidote.export BEGIN|NEXT|END|LIMITS|PATTERNS|PROGRESS [PARTS|KEYS]",
+                    "minidote.export BEGIN|NEXT|END|GRANTS|LIMITS|PATTERNS|PROGRESS [PARTS|KEYS]",
                     Command.Manner.SAVES,
                     "Returns all data of one moment, for `minidote backup`. BEGIN answers the clock of"
                             + " that moment and the number of keys. Each NEXT answers entries:"
