@@ -1,6 +1,7 @@
 package io.minidote.cli;
 
 import io.minidote.base.Bytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,9 @@ final class Forwarder implements AutoCloseable {
 
     /// Unless it is zero, `TIME` is answered in place of the server, by a clock with this error.
     volatile Duration clockError = Duration.ZERO;
+
+    /// Unless it is null, it gets the bytes from the server.
+    volatile ByteArrayOutputStream replies;
 
     Forwarder(int target) throws IOException {
         this.target = target;
@@ -60,11 +64,18 @@ final class Forwarder implements AutoCloseable {
             Thread.ofPlatform()
                     .daemon()
                     .start(() -> copy(client, server, request -> ownReply(request, refuses)));
-            Thread.ofPlatform().daemon().start(() -> copy(server, client, _ -> null));
+            Thread.ofPlatform().daemon().start(() -> copy(server, client, this::record));
         } catch (IOException down) {
             client.close();
             throw down;
         }
+    }
+
+    private String record(String reply) {
+        if (replies != null) {
+            replies.writeBytes(reply.getBytes(StandardCharsets.ISO_8859_1));
+        }
+        return null;
     }
 
     /// Null for a request that the server answers.

@@ -25,6 +25,11 @@ final class Heap {
         return Long.parseLong(total.group(1)) / (double) (1 << 20);
     }
 
+    /// Writes all objects to a file, also the garbage.
+    static void dump(long pid, Path file) throws IOException, InterruptedException {
+        Shell.run(JCMD, Long.toString(pid), "GC.heap_dump", "-all", file.toString());
+    }
+
     /// A line for each class of these objects, with their number and bytes.
     static String histogram(long pid) throws IOException, InterruptedException {
         return Shell.run(JCMD, Long.toString(pid), "GC.class_histogram");

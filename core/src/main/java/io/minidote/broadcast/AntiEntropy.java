@@ -49,6 +49,12 @@ public final class AntiEntropy {
 
         /// The mark of the run of an event, as a batch names it for `peer`.
         int runAt(ReplicaId peer, ReplicaId origin, long counter);
+
+        /// Whether a peer may get the frames of an origin from this replica. A scope forbids it.
+        boolean gives(ReplicaId peer, ReplicaId origin);
+
+        /// Whether this replica may get them from a peer.
+        boolean takes(ReplicaId peer, ReplicaId origin);
     }
 
     /// A request to the log for the frames of `origin` from the counter `from` on, to send them to
@@ -330,7 +336,7 @@ public final class AntiEntropy {
 
     /// Opens or extends the feeds for the logged events that this hub passes on to a peer.
     private void carry(PeerExchange peer, VectorClock events) {
-        if (!peer.contact.isConnected() || peer.clock.isEmpty()) {
+        if (!peer.contact.isConnected() || peer.clock.isEmpty() || !out.gives(peer.id, self)) {
             return;
         }
         events.forEach((origin, counter) -> {
@@ -422,6 +428,9 @@ public final class AntiEntropy {
         if (edges.hasCarriers()) {
             carry(peer, peer.clock.get().lacking(logged));
         }
+        if (peer.feeds.values().removeIf(feed -> !out.gives(from, feed.origin))) {
+            feeds = null;
+        }
         peer.feeds.values().forEach(feed -> acknowledge(feed, first));
         if (peer.feeds.values().removeIf(feed -> feed.acknowledged >= feed.limit)) {
             feeds = null;
@@ -489,7 +498,7 @@ public final class AntiEntropy {
     /// Handles the request of a peer for transactions of an origin.
     public void pulled(ReplicaId from, PeerMessage.Pull pull) {
         var peer = peers.get(from);
-        if (peer == null) {
+        if (peer == null || !out.gives(from, pull.origin())) {
             return;
         }
         var feed = peer.feeds.get(pull.origin());
@@ -557,7 +566,9 @@ public final class AntiEntropy {
         } else {
             feed.fetching = false;
         }
-        if (!sentBounds.mayGive(peer.id) || transit.isInterrupted(peer.id.name())) {
+        if (!sentBounds.mayGive(peer.id)
+                || transit.isInterrupted(peer.id.name())
+                || !out.gives(peer.id, fetch.origin())) {
             return; // it was silent or cut off meanwhile, and will ask again
         }
         if (frames.isEmpty() && fetch.from() < wholeFrom) {
@@ -632,6 +643,7 @@ public final class AntiEntropy {
                 || peer.clock.isEmpty()
                 || feed.fetching
                 || !hasMore(feed)
+                || !out.gives(peer.id, feed.origin)
                 || !sentBounds.mayGive(peer.id)
                 || !transit.maySend(peer.id.name())) {
             return;

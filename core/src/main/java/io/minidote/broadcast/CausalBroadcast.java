@@ -422,7 +422,8 @@ public final class CausalBroadcast<P> {
     }
 
     private boolean hasSeenStable(Tagged<P> tagged) {
-        return tagged.seen().covers(history.mustHaveSeen(tagged.first().replica()));
+        return tagged.runs() == Tagged.SKIPPED
+                || tagged.seen().covers(history.mustHaveSeen(tagged.first().replica()));
     }
 
     /// Delivers the waiting transactions that lack nothing, and then those that waited for them.

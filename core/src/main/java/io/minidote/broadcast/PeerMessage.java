@@ -6,6 +6,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.near.NearMessage;
+import io.minidote.scope.EdgeScope;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -118,6 +119,21 @@ public sealed interface PeerMessage {
             this(origin, frames, NO_RUN);
         }
     }
+
+    /// The transactions in the scope of an edge, from a hub or a neighbour. Format level 8.
+    ///
+    /// The slices of one connection form a _chain_. Each can be read only after the one before it.
+    /// A loss begins another chain.
+    ///
+    /// @param number one more than that of the slice before it
+    /// @param scope present in the first slice of a chain
+    /// @param time no transaction up to its end is later
+    /// @param content a [SliceContent]
+    record Slice(int number, Optional<EdgeScope> scope, HybridTime time, Bytes content)
+            implements PeerMessage {}
+
+    /// Requests [Slice]s up to a clock at once: a client of the sender waits for it.
+    record AskForSlice(VectorClock clock) implements PeerMessage {}
 
     /// The report of the updates that the sender has on disk. It acknowledges them, and shows what
     /// the sender lacks.

@@ -324,7 +324,10 @@ public final class Puller {
     /// Whether a peer is connected, and has events of `origin` that are missing here.
     private boolean has(ReplicaId from, ReplicaId origin, VectorClock taken) {
         var peer = peers.get(from);
-        return peer != null && peer.contact.isConnected() && peer.has(origin) > taken.get(origin);
+        return peer != null
+                && peer.contact.isConnected()
+                && peer.has(origin) > taken.get(origin)
+                && out.takes(from, origin);
     }
 
     private void pullFrom(ReplicaId from, ReplicaId origin, VectorClock taken) {

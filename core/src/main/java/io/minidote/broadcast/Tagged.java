@@ -30,6 +30,14 @@ public record Tagged<P>(
     /// Its dependencies continue the runs of the previous transaction's. All marks are larger.
     public static final int NO_NEW_RUNS = 1;
 
+    /// In place of a mark: a scoped edge has only a part of the payload. So its frame differs from
+    /// that of its origin.
+    public static final int FILTERED = -1;
+
+    /// The same if it has no part. Its dots may be those of many transactions, and its clocks are
+    /// lower bounds.
+    public static final int SKIPPED = -2;
+
     public Tagged {
         Invariant.check(dots >= 1, "a transaction takes at least one dot, not %s", dots);
         Invariant.check(
@@ -47,6 +55,15 @@ public record Tagged<P>(
 
     public Dot last() {
         return first.plus(dots - 1L);
+    }
+
+    /// Whether it is [#FILTERED] or [#SKIPPED].
+    public boolean isFiltered() {
+        return runs < UNNAMED_RUNS;
+    }
+
+    public Tagged<P> filtered() {
+        return new Tagged<>(first, dots, after, seen, time, FILTERED, payload);
     }
 
     /// The same tags with another payload.

@@ -59,6 +59,11 @@ public final class FrameCodec {
     /// Precedes all other kinds, with the mark of the runs that the dependencies enter.
     private static final int NEW_RUNS = 12;
 
+    /// Each precedes all other kinds, in the log of a scoped edge.
+    private static final int FILTERED = 13;
+
+    private static final int SKIPPED = 14;
+
     private static final int JOINED_AS_EDGE = 20;
     private static final int JOINED_WITH_SCOPE = 21;
 
@@ -95,6 +100,8 @@ public final class FrameCodec {
         if (runs > Tagged.NO_NEW_RUNS) {
             out.writeByte(NEW_RUNS);
             out.writeVarint(runs);
+        } else if (runs < Tagged.UNNAMED_RUNS) {
+            out.writeByte(runs == Tagged.FILTERED ? FILTERED : SKIPPED);
         }
         if (once.isPresent()) {
             out.writeByte(ONCE + flag);
@@ -240,7 +247,16 @@ public final class FrameCodec {
                 });
     }
 
-    /// The same if its clock and its time are known from elsewhere.
+    /// Whether a frame is [filtered][Tagged#isFiltered]. It reads only the beginning.
+    public static boolean isFiltered(Frame frame) {
+        var in = new CausalReader(frame.bytes());
+        in.skipClockSince();
+        in.skipClockWithin();
+        in.readSigned();
+        return in.skip(FILTERED) || in.skip(SKIPPED);
+    }
+
+    /// Like [#readAlone], if its clock and its time are known from elsewhere.
     public static Decoded<Tagged<Transaction>> readAt(
             Frame frame, VectorClock after, HybridTime time) {
         return Decoded.of(
@@ -263,6 +279,10 @@ public final class FrameCodec {
         if (in.skip(NEW_RUNS)) {
             runs = (int) in.readVarint(Integer.MAX_VALUE, "the mark of runs");
             in.require(runs > Tagged.NO_NEW_RUNS, "the mark of runs");
+        } else if (in.skip(FILTERED)) {
+            runs = Tagged.FILTERED;
+        } else if (in.skip(SKIPPED)) {
+            runs = Tagged.SKIPPED;
         }
         var kind = in.readByte();
         if (runs == Tagged.UNNAMED_RUNS && kind >= NO_NEW_RUNS) {

@@ -2,12 +2,15 @@ package io.minidote.codec;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
 import io.minidote.crdt.Crdt;
 import io.minidote.image.ImageWriter;
+import io.minidote.state.KeyFilter;
 import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import io.minidote.store.KeyMap;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 
 /// Writes objects as they lie in memory, in chunks of bounded size. [ImageChunkReader] reads them.
 ///
@@ -42,25 +45,69 @@ final class ImageChunks implements ImageWriter.Sink {
     }
 
     void write(Bytes bucket, KeyMap<Slot> keys) {
+        keys.send(beginBucket(bucket, keys, keys.size()));
+    }
+
+    /// Writes the keys that a filter keeps. A bucket without any is not even named.
+    void write(Bytes bucket, KeyMap<Slot> keys, KeyFilter filter) {
+        Predicate<Bytes> keeps = key -> filter.keeps().test(bucket, key);
+        var count = new int[1];
+        var place = PersistentMap.START;
+        do {
+            place =
+                    keys.walk(
+                            place,
+                            KeyMap.SOME,
+                            key -> {
+                                count[0] += keeps.test(key) ? 1 : 0;
+                                return false;
+                            },
+                            (_, _) -> {});
+        } while (place != PersistentMap.START);
+        if (count[0] > 0) {
+            keys.send(only(keeps, beginBucket(bucket, keys, count[0])));
+        }
+        if (filter.mark().key().bucket().equals(bucket)) {
+            write(filter.mark());
+        }
+    }
+
+    private static KeyMap.Sink<Slot> only(Predicate<Bytes> keeps, KeyMap.Sink<Slot> sink) {
+        return new KeyMap.Sink<>() {
+            @Override
+            public void accept(Bytes key, Slot slot) {
+                if (keeps.test(key)) {
+                    sink.accept(key, slot);
+                }
+            }
+
+            @Override
+            public void acceptBytes(ByteBuffer memory, int offset, int keyLength, int valueLength) {
+                if (keeps.test(Bytes.from(memory, offset, keyLength))) {
+                    sink.acceptBytes(memory, offset, keyLength, valueLength);
+                }
+            }
+        };
+    }
+
+    private KeyMap.Sink<Slot> beginBucket(Bytes bucket, KeyMap<Slot> keys, int count) {
         keys.numbers().write(image.item(bucket));
-        image.count(keys.size());
+        image.count(count);
         image.end();
         begin(BUCKET);
-        keys.send(
-                new KeyMap.Sink<>() {
-                    @Override
-                    public void accept(Bytes key, Slot slot) {
-                        slot.forEach(bucket, key, object -> write(object));
-                    }
+        return new KeyMap.Sink<>() {
+            @Override
+            public void accept(Bytes key, Slot slot) {
+                slot.forEach(bucket, key, object -> write(object));
+            }
 
-                    @Override
-                    public void acceptBytes(
-                            ByteBuffer memory, int offset, int keyLength, int valueLength) {
-                        begin(RECORD);
-                        out.writeBytes(memory, offset, keyLength);
-                        out.writeBytes(memory, offset + keyLength, valueLength);
-                    }
-                });
+            @Override
+            public void acceptBytes(ByteBuffer memory, int offset, int keyLength, int valueLength) {
+                begin(RECORD);
+                out.writeBytes(memory, offset, keyLength);
+                out.writeBytes(memory, offset + keyLength, valueLength);
+            }
+        };
     }
 
     <S extends Crdt<S, O, E>, O, E> void write(Objects.Entry<S, O, E> object) {

@@ -17,6 +17,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.near.NearMessage;
+import io.minidote.scope.EdgeScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +85,8 @@ public final class PeerCodec {
     private static final int RUNS_AND_FLOOR = 100;
     private static final int HELLO_OF_EDGE = 120;
     private static final int ASK_TO_JOIN_AS_EDGE = 121;
+    private static final int SLICE = 140;
+    private static final int ASK_FOR_SLICE = 141;
     private static final int EDGE_RESOURCES = 254;
 
     /// A probe is written as a pull of the events of an invented origin with this name, and its
@@ -333,6 +336,18 @@ public final class PeerCodec {
                     out.writeVarint(reported);
                 }
             }
+            case PeerMessage.Slice(var number, var scope, var time, var content) -> {
+                out.writeByte(SLICE);
+                out.writeInt(number);
+                out.writeBoolean(scope.isPresent());
+                scope.ifPresent(first -> first.write(out));
+                out.writeTime(time);
+                out.writeBytes(content);
+            }
+            case PeerMessage.AskForSlice(var clock) -> {
+                out.writeByte(ASK_FOR_SLICE);
+                out.writeClock(clock);
+            }
             case PeerMessage.Taken(var events) -> {
                 out.writeByte(TAKEN);
                 out.writeClock(events);
@@ -452,6 +467,15 @@ public final class PeerCodec {
                                     in.readReplica(),
                                     in.readVarint(Long.MAX_VALUE, "a counter"),
                                     in.readBytes());
+                    case SLICE ->
+                            new PeerMessage.Slice(
+                                    in.readInt(),
+                                    in.readBoolean()
+                                            ? Optional.of(EdgeScope.read(in))
+                                            : Optional.empty(),
+                                    in.readTime(),
+                                    in.readBytes());
+                    case ASK_FOR_SLICE -> new PeerMessage.AskForSlice(in.readClock());
                     case TAKEN -> new PeerMessage.Taken(in.readClock());
                     case RUNS_AND_FLOOR ->
                             new PeerMessage.RunsKnown(

@@ -69,7 +69,14 @@ public final class SavedCodec {
         writeAnswers(saved.view().answers(), chunkBytes, sink::chunk);
         var objects = saved.view().objects();
         var images = new ImageChunks(chunkBytes, sink);
-        objects.buckets().forEach(bucket -> images.write(bucket, objects.keys(bucket)));
+        var filter = saved.filter().orElse(null);
+        for (var bucket : objects.buckets()) {
+            if (filter == null) {
+                images.write(bucket, objects.keys(bucket));
+            } else {
+                images.write(bucket, objects.keys(bucket), filter);
+            }
+        }
         images.flush();
     }
 

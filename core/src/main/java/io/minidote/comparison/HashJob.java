@@ -39,7 +39,7 @@ public final class HashJob {
     private final Folds folds;
     private final Iterable<KeyName> changed;
     private final Optional<Set<KeyName>> only;
-    private final Predicate<KeyName> isTransient;
+    private final Predicate<KeyName> isLeftOut;
     private final boolean isUrgent;
 
     private final Set<KeyName> skipped = new LinkedHashSet<>();
@@ -52,7 +52,7 @@ public final class HashJob {
 
     /// @param folds has all marks in the highest clock of the request, which `view` may lack
     /// @param only the keys to compare, if not all of the range
-    /// @param isTransient accepts the keys that change without an effect
+    /// @param isLeftOut accepts the keys that are not compared
     HashJob(
             ReplicaId coordinator,
             Ask ask,
@@ -60,7 +60,7 @@ public final class HashJob {
             Folds folds,
             Iterable<KeyName> changed,
             Optional<Set<KeyName>> only,
-            Predicate<KeyName> isTransient,
+            Predicate<KeyName> isLeftOut,
             boolean isUrgent) {
         this.coordinator = coordinator;
         this.ask = ask;
@@ -68,7 +68,7 @@ public final class HashJob {
         this.folds = folds;
         this.changed = changed;
         this.only = only;
-        this.isTransient = isTransient;
+        this.isLeftOut = isLeftOut;
         this.isUrgent = isUrgent;
     }
 
@@ -132,7 +132,7 @@ public final class HashJob {
     }
 
     private boolean isAsked(KeyName name) {
-        return ask.range().contains(place(name)) && !isTransient.test(name);
+        return ask.range().contains(place(name)) && !isLeftOut.test(name);
     }
 
     private void walk(Digest.Hasher hasher, Bytes bucket, Range range, Predicate<Bytes> wanted) {

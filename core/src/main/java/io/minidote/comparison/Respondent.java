@@ -36,6 +36,9 @@ public final class Respondent {
         void send(ReplicaId to, ComparisonMessage message);
 
         void run(HashJob job);
+
+        /// Accepts the keys that a comparison with a coordinator leaves out. Any thread may use it.
+        Predicate<KeyName> leftOut(ReplicaId coordinator);
     }
 
     /// A request of one of this number of earlier rounds was overtaken. Rounds that are further off
@@ -73,7 +76,7 @@ public final class Respondent {
 
     private final Host host;
     private final Transit transit;
-    private final Predicate<KeyName> isTransient;
+
     private final Duration patience;
     private final Map<ReplicaId, Holding> holdings = new TreeMap<>();
 
@@ -82,13 +85,11 @@ public final class Respondent {
 
     private boolean isUrgent;
 
-    /// @param isTransient accepts the keys that change without an effect
     /// @param patience the time without a request after which a view is dropped
-    public Respondent(
-            Host host, Transit transit, Predicate<KeyName> isTransient, Duration patience) {
+    public Respondent(Host host, Transit transit, Duration patience) {
         this.host = host;
         this.transit = transit;
-        this.isTransient = isTransient;
+
         this.patience = patience;
     }
 
@@ -222,7 +223,7 @@ public final class Respondent {
                             Folds.of(published.objects().get(Folds.KEY)),
                             changed.get(),
                             holding.only,
-                            isTransient,
+                            host.leftOut(coordinator),
                             isUrgent || differs));
         } else {
             host.send(coordinator, new Unable(ask.round()));

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// The message by which a transaction names the keys that it evicts.
 ///
@@ -25,6 +26,21 @@ public final class EvictedKeys {
             words.add(key.bucket());
             words.add(key.key());
         }
+        return announce(words);
+    }
+
+    /// The same message with some of its keys; empty if none is left.
+    public static Optional<Announcement> only(Announcement message, Predicate<Location> keeps) {
+        var keys = read(message).stream().filter(keeps).toList();
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        var words = new ArrayList<>(words(message).subList(0, 2));
+        keys.forEach(key -> words.addAll(List.of(key.bucket(), key.key())));
+        return Optional.of(announce(words));
+    }
+
+    private static Announcement announce(List<Bytes> words) {
         var text = ByteBuffer.allocate(words.stream().mapToInt(word -> 4 + word.length()).sum());
         words.forEach(word -> text.putInt(word.length()).put(word.toArray()));
         return new Announcement(CHANNEL, Bytes.owning(text.array()));

@@ -124,10 +124,11 @@ public final class InPlaceMerge {
                 .toList();
     }
 
+    /// Filtered frames build on other clocks than the donor's state has.
     private boolean hasFrames() {
         return origins().stream()
-                .noneMatch(origin ->
-                        source.frames(origin, plan.theirs().get(origin) + 1, 1).isEmpty());
+                .map(origin -> source.frames(origin, plan.theirs().get(origin) + 1, 1))
+                .noneMatch(frames -> frames.isEmpty() || FrameCodec.isFiltered(frames.getFirst()));
     }
 
     /// @return whether there was another chunk

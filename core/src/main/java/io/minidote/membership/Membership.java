@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The members of the cluster. Only delivered transactions and merges change it, so replicas that
@@ -188,6 +189,25 @@ public record Membership(
         return role(member).scope();
     }
 
+    /// Whether a member is an edge that gets only a part of the data.
+    public boolean isScoped(ReplicaId member) {
+        return !scope(member).isAll();
+    }
+
+    /// Whether the edges with a scope get the frames of an origin unfiltered, and so can hand them
+    /// in. That holds for the origins with the same scope. [EdgeScope#NONE] also stands for hidden
+    /// scopes, so it equals no other.
+    public boolean staysWhole(ReplicaId origin, EdgeScope scope) {
+        return scope(origin).equals(scope) && !scope.equals(EdgeScope.NONE);
+    }
+
+    /// The same members, with other roles for the edges.
+    public Membership withRoles(UnaryOperator<Role> change) {
+        var roles = new TreeMap<>(edges);
+        roles.replaceAll((_, role) -> change.apply(role));
+        return new Membership(cluster, joins, leaving, retired, reissued, ended, roles);
+    }
+
     /// Whether these are two edges at one site, with one scope.
     public boolean shareSite(ReplicaId one, ReplicaId other) {
         return !one.equals(other) && role(one).sharesSiteWith(role(other));
@@ -266,7 +286,11 @@ public record Membership(
         return new Membership(cluster, joins, more, retired, reissued, ended, edges);
     }
 
+    /// The report of a scoped edge does not count: it may have skipped events that no member has.
     public Membership ceased(ReplicaId by, NavigableMap<ReplicaId, Long> upTo) {
+        if (isScoped(by)) {
+            return this;
+        }
         var more = new TreeMap<>(leaving);
         upTo.forEach((leaver, counter) ->
                 more.computeIfPresent(
@@ -402,19 +426,22 @@ public record Membership(
     }
 
     private boolean owesCeasing(ReplicaId member, ReplicaId leaver) {
-        return !ceased(leaver).containsKey(member) && !excused(member, leaver);
+        return !ceased(leaver).containsKey(member) && !excused(member, leaver) && !isScoped(member);
     }
 
     /// Whether the cut of `leaver` does not wait for `member`, an edge of another site. Such an
     /// edge has the events of a leaving edge only from hubs, so it has no more than they report.
     /// That does not hold while a hub is leaving: it may never report. Nor does it hold for a
     /// successor of the same name, which may have the disk of the leaver.
+    ///
+    /// No cut waits for a scoped edge. If it has more, it starts over.
     private boolean isDistant(ReplicaId member, ReplicaId leaver) {
-        return isEdge(leaver)
-                && isEdge(member)
-                && !shareSite(member, leaver)
-                && !member.name().equals(leaver.name())
-                && leaving.keySet().stream().allMatch(this::isEdge);
+        return isScoped(member)
+                || isEdge(leaver)
+                        && isEdge(member)
+                        && !shareSite(member, leaver)
+                        && !member.name().equals(leaver.name())
+                        && leaving.keySet().stream().allMatch(this::isEdge);
     }
 
     private boolean isAwaited(ReplicaId member, ReplicaId leaver) {
@@ -432,7 +459,8 @@ public record Membership(
 
     /// Whether `member` has not reported on a leaving member, and its report would raise no cut.
     public boolean mayCeaseUnasked(ReplicaId member, VectorClock delivered) {
-        return leaving.values().stream().anyMatch(ceased -> !ceased.containsKey(member))
+        return !isScoped(member)
+                && leaving.values().stream().anyMatch(ceased -> !ceased.containsKey(member))
                 && leaving.keySet().stream()
                         .allMatch(leaver -> delivered.get(leaver) <= mostReported(leaver));
     }

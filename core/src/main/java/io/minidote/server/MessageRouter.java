@@ -119,6 +119,7 @@ final class MessageRouter {
         }
         if (envelope.message() instanceof PeerMessage.Compare(var message)) {
             // It does not count as a sign of life, so comparisons have no effect on replication.
+            exchange.slices().asked(from, data.published().clock());
             comparisonHandler.received(from, message);
             return;
         }
@@ -160,6 +161,8 @@ final class MessageRouter {
 
     private void receive(ReplicaId from, PeerMessage message) {
         switch (message) {
+            case PeerMessage.AskForClock _ ->
+                    exchange.slices().asked(from, data.published().clock());
             case PeerMessage.Hello _,
                     PeerMessage.Sites _,
                     PeerMessage.Compare _,
@@ -171,6 +174,8 @@ final class MessageRouter {
             }
             case PeerMessage.Updates updates -> remoteApplier.updates(from, updates);
             case PeerMessage.Brief brief -> remoteApplier.brief(from, brief);
+            case PeerMessage.Slice slice -> remoteApplier.slice(from, slice);
+            case PeerMessage.AskForSlice(var clock) -> exchange.slices().asked(from, clock);
             case PeerMessage.Delivered report -> {
                 peerReports.received(from, report, Optional.empty());
                 acknowledgements.answerReady();
@@ -196,9 +201,15 @@ final class MessageRouter {
             case PeerMessage.Strong strong -> strongHandler.received(from, strong);
             case PeerMessage.Pull pull -> exchange.feeds().pulled(from, pull);
             case PeerMessage.Probe probe -> remoteApplier.probed(from, probe);
-            case PeerMessage.Taken(var events) -> exchange.feeds().takenBy(from, events);
+            case PeerMessage.Taken(var events) -> {
+                exchange.feeds().takenBy(from, events);
+                exchange.slices().takenBy(from, events);
+            }
             case PeerMessage.Echo(var number) -> exchange.transit().echoed(from.name(), number);
-            case PeerMessage.Pruned pruned -> mergeHandler.pruned(from, pruned);
+            case PeerMessage.Pruned pruned -> {
+                mergeHandler.pruned(from, pruned);
+                identityHandler.pruned(from, pruned);
+            }
             case PeerMessage.State chunk -> exchange.fetcher().received(from, chunk);
             case PeerMessage.OfTransfer report -> exchange.fetcher().received(from, report);
             case PeerMessage.OfPause turn -> mergeHandler.received(from, turn);

@@ -160,9 +160,11 @@ public final class Replica {
                         view.objects().layout(),
                         peers,
                         time,
+                        knowledge,
                         data,
                         output,
                         originRuns,
+                        data.backlog(),
                         transit);
 
         var lender = new Lender(self, knowledge, data);
@@ -353,7 +355,7 @@ public final class Replica {
                         accusations,
                         histories,
                         this::floor);
-        var promptReports = new PromptReports(peers, data, exchange, output, peerReports);
+        var promptReports = new PromptReports(peers, time, data, exchange, output, peerReports);
         remoteApplier =
                 new RemoteApplier(
                         self,

@@ -286,6 +286,7 @@ final class Steps {
         route();
         promptReports.ask(copies.awaited());
         promptReports.ask(acknowledgements.awaited());
+        promptReports.askForSlices(clientRequests.awaited());
         promptReports.answer();
         strongHandler.flush();
         peerReports.reportIfDue();

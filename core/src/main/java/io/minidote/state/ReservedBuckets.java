@@ -12,6 +12,11 @@ public final class ReservedBuckets {
     /// The scripts of `SCRIPT LOAD`. Their names are their hashes, so none replaces another.
     public static final Bytes SCRIPTS = Bytes.of("minidote:scripts");
 
+    /// The texts of the libraries of `FUNCTION LOAD`, and the library of each function.
+    public static final Bytes LIBRARIES = Bytes.of("minidote:libraries");
+
+    public static final Bytes FUNCTIONS = Bytes.of("minidote:functions");
+
     /// The accounts of rate limits.
     public static final Bytes LIMITS = Bytes.of("minidote:limits");
 

@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.store.Layout;
 import java.util.Collections;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The state from which a replica can start: the result of the first `appends` frames of its log.
@@ -15,12 +16,14 @@ import java.util.TreeMap;
 /// @param heads the latest applied transaction of each origin
 /// @param time the latest hybrid time that was issued or followed
 /// @param chains the hash of each origin's frames up to its head; old snapshots have none
+/// @param filter present if only some objects of the view are to be written
 public record SavedState(
         long appends,
         View view,
         NavigableMap<ReplicaId, Head> heads,
         HybridTime time,
-        NavigableMap<ReplicaId, Chain> chains) {
+        NavigableMap<ReplicaId, Chain> chains,
+        Optional<KeyFilter> filter) {
 
     public static final SavedState NOTHING =
             new SavedState(0, View.EMPTY, Collections.emptyNavigableMap(), HybridTime.ZERO);
@@ -42,6 +45,15 @@ public record SavedState(
     public SavedState {
         heads = Collections.unmodifiableNavigableMap(new TreeMap<>(heads));
         chains = Collections.unmodifiableNavigableMap(new TreeMap<>(chains));
+    }
+
+    public SavedState(
+            long appends,
+            View view,
+            NavigableMap<ReplicaId, Head> heads,
+            HybridTime time,
+            NavigableMap<ReplicaId, Chain> chains) {
+        this(appends, view, heads, time, chains, Optional.empty());
     }
 
     /// A state without hash chains.

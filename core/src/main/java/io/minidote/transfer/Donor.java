@@ -305,9 +305,12 @@ public final class Donor {
             var transfer = new Transfer(nextNumber++, by, saved.view().clock(), meter, now);
             var earlier = transfers.put(by, transfer);
             Invariant.check(earlier == null, "%s would receive two states at once", by);
-            keptLog.begin(by, saved);
+            var given = context.stateFor(by, saved);
+            if (given.filter().isEmpty()) { // slices need no log
+                keptLog.begin(by, saved);
+            }
             context.note("sending the state to " + by);
-            context.hold(new Action.WriteState(transfer.number, saved));
+            context.hold(new Action.WriteState(transfer.number, given));
             tellProgress(transfer);
             read(transfer);
         }

@@ -208,6 +208,9 @@ public final class StateFetcher {
 
     /// Begins to fetch the state of `donor`, unless another transfer is worth continuing.
     public void begin(ReplicaId donor) {
+        if (!context.takesStateOf(donor)) {
+            return;
+        }
         var earlier = current;
         if (earlier != null && earlier.isInterrupted()) {
             var isOther = !earlier.donor.equals(donor);

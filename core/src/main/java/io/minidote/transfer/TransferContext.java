@@ -4,6 +4,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
+import io.minidote.state.SavedState;
 
 /// The part of a replica that state transfers use.
 public interface TransferContext {
@@ -29,6 +30,12 @@ public interface TransferContext {
     boolean isEdge();
 
     boolean isEdge(ReplicaId peer);
+
+    /// Whether the scopes allow this replica to merge the state of a peer.
+    boolean takesStateOf(ReplicaId donor);
+
+    /// The part of a state that a peer may have.
+    SavedState stateFor(ReplicaId receiver, SavedState saved);
 
     /// Whether the log has no room for updates.
     boolean isDiskFull();

@@ -73,6 +73,16 @@ class AntiEntropyTest {
                 waiting::contains,
                 new AntiEntropy.Out() {
                     @Override
+                    public boolean gives(ReplicaId peer, ReplicaId origin) {
+                        return true;
+                    }
+
+                    @Override
+                    public boolean takes(ReplicaId peer, ReplicaId origin) {
+                        return true;
+                    }
+
+                    @Override
                     public int runAt(ReplicaId peer, ReplicaId origin, long counter) {
                         return PeerMessage.NO_RUN;
                     }

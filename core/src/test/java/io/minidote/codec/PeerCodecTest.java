@@ -9,8 +9,10 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.SliceContent;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.StateChunk.End;
+import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -130,6 +132,52 @@ class PeerCodecTest {
         var bytes = PeerCodec.write(envelope);
         assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1" + "710101ac02");
         assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+    }
+
+    @Test
+    void goldenSlice() {
+        var since = VectorClock.EMPTY.with(A, 2);
+        var before = since.with(A, 5);
+        var step =
+                new Tagged<>(
+                        new Dot(A, 6),
+                        2,
+                        before,
+                        before,
+                        new HybridTime(9),
+                        Tagged.FILTERED,
+                        Bytes.of("x"));
+        var content =
+                new SliceContent(
+                        since,
+                        List.of(new SliceContent.Step(before, step)),
+                        since.with(A, 8),
+                        List.of(1));
+        var encoded = SliceCodec.write(content, since);
+        var envelope =
+                new Envelope(
+                        A,
+                        0xC1,
+                        new PeerMessage.Slice(3, Optional.empty(), new HybridTime(10), encoded));
+        var bytes = PeerCodec.write(envelope);
+
+        assertThat(HexFormat.of().formatHex(bytes.toArray()))
+                .endsWith(
+                        "8c"
+                                + "00000003"
+                                + "00"
+                                + "0a"
+                                + "11"
+                                + "0001"
+                                + "010103"
+                                + "0101"
+                                + "0000"
+                                + "0901"
+                                + "0178"
+                                + "010101"
+                                + "01");
+        assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+        assertThat(SliceCodec.read(encoded, since)).isEqualTo(new Decoded.Value<>(content));
     }
 
     private static void assertSameBytes(PeerMessage message, PeerMessage earlier) {

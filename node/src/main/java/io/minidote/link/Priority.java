@@ -20,6 +20,7 @@ public enum Priority {
         return switch (message) {
             case PeerMessage.Updates _,
                     PeerMessage.Brief _,
+                    PeerMessage.Slice _,
                     PeerMessage.State _,
                     PeerMessage.Pruned _,
                     PeerMessage.Probe _,

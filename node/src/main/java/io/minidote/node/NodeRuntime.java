@@ -11,6 +11,7 @@ import io.minidote.link.CuttableLink;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.Priority;
+import io.minidote.membership.Grants;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.node.report.LinkObstacles;
 import io.minidote.replica.CallId;
@@ -25,6 +26,7 @@ import io.minidote.runtime.Mailbox;
 import io.minidote.runtime.RuntimeOptions;
 import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.View;
 import io.minidote.storage.NodeStorage;
 import io.minidote.storage.OperationLog;
@@ -181,6 +183,22 @@ final class NodeRuntime implements AutoCloseable {
         return loop.log();
     }
 
+    /// The scope of the edge with a name, or that with which it may join.
+    private EdgeScope scopeOf(String edge, View view) {
+        var membership = view.membership();
+        return membership.remaining().stream()
+                .filter(member -> member.name().equals(edge) && membership.isEdge(member))
+                .map(membership::scope)
+                .findFirst()
+                .or(() ->
+                        Grants.of(
+                                edge,
+                                view.read(Grants.key(edge)),
+                                configuration.get(Setting.EDGE_GRANTS),
+                                membership))
+                .orElse(EdgeScope.NONE);
+    }
+
     private boolean isUplink(String peer) {
         var edges = view().membership().edges().keySet();
         return configuration.isEdge() != edges.stream().anyMatch(it -> it.name().equals(peer));
@@ -238,7 +256,11 @@ final class NodeRuntime implements AutoCloseable {
     boolean send(String peer, PeerMessage message) {
         var view = view();
         if (link.isPresent() && !view.membership().members().isEmpty()) {
-            var envelope = new Envelope(storage.replica(), view.membership().cluster(), message);
+            var told =
+                    message instanceof PeerMessage.Subscribers counts && link.get().isEdge(peer)
+                            ? Subscribers.within(scopeOf(peer, view), counts)
+                            : message;
+            var envelope = new Envelope(storage.replica(), view.membership().cluster(), told);
             var bytes = PeerCodec.write(envelope);
             return message instanceof PeerMessage.Near
                     ? link.get().sendPromptly(peer, bytes, Priority.of(message))

@@ -200,7 +200,7 @@ final class PeerReceiver implements Link.Receiver {
                     node.loop.resources().received(envelope.from(), told);
             case PeerMessage.Health told when isOfCluster(envelope) ->
                     node.readiness.told(peer, told);
-            case PeerMessage.Updates _, PeerMessage.Brief _
+            case PeerMessage.Updates _, PeerMessage.Brief _, PeerMessage.Slice _
                     when node.memory.holdsBackPeers()
                             || !node.memory.hasRoomBehind(node.mailbox.bytes()) ->
                     node.mailbox.countDropped();

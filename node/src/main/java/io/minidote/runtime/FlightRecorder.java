@@ -175,6 +175,13 @@ final class FlightRecorder {
                             chunk.percent());
             case PeerMessage.Compare(var step) -> // without the names of keys
                     Entry.of("received from", envelope.from(), step.getClass().getSimpleName());
+            case PeerMessage.Slice(var number, _, _, var content) ->
+                    Entry.of(
+                            "received from",
+                            envelope.from(),
+                            content.length(),
+                            "bytes of slice",
+                            number);
             case PeerMessage.Strong(var group, var bytes) ->
                     Entry.of("received from", envelope.from(), bytes.length(), "bytes for", group);
             case PeerMessage.Consensus _, PeerMessage.AskForRights _, PeerMessage.Subscribers _ ->

@@ -119,6 +119,7 @@ public final class Mailbox {
         return switch (message.envelope().message()) {
             case PeerMessage.Updates _,
                     PeerMessage.Brief _,
+                    PeerMessage.Slice _,
                     PeerMessage.Delivered _,
                     PeerMessage.Report _,
                     PeerMessage.AskForReport _,
@@ -163,6 +164,7 @@ public final class Mailbox {
         var message = received.envelope().message();
         return message instanceof PeerMessage.Updates
                 || message instanceof PeerMessage.Brief
+                || message instanceof PeerMessage.Slice
                 || message instanceof PeerMessage.Delivered
                 || message instanceof PeerMessage.Report;
     }

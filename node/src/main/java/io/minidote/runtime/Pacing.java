@@ -181,6 +181,7 @@ final class Pacing {
         return message instanceof PeerMessage.Strong
                 || message instanceof PeerMessage.AskForReport
                 || message instanceof PeerMessage.AskForRights
+                || message instanceof PeerMessage.AskForSlice
                 || message instanceof PeerMessage.AskForClock
                 || message instanceof PeerMessage.ShownClock;
     }

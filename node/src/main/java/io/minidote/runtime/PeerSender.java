@@ -107,7 +107,10 @@ final class PeerSender {
 
     private static Class<?> kind(PeerMessage message) {
         return switch (message) {
-            case PeerMessage.Updates _, PeerMessage.Brief _, PeerMessage.State _ ->
+            case PeerMessage.Updates _,
+                    PeerMessage.Brief _,
+                    PeerMessage.Slice _,
+                    PeerMessage.State _ ->
                     PeerMessage.class;
             default -> message.getClass();
         };

@@ -3,6 +3,7 @@ package io.minidote.runtime;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Topic;
 import io.minidote.link.HeapShortage;
+import io.minidote.scope.EdgeScope;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -187,6 +188,13 @@ public final class Subscribers implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /// The counts that an edge gets: those of its channels, and of the patterns within them.
+    public static PeerMessage.Subscribers within(EdgeScope scope, PeerMessage.Subscribers all) {
+        var clients = new TreeMap<>(all.clients());
+        clients.keySet().removeIf(topic -> !scope.hasChannel(topic.name()));
+        return new PeerMessage.Subscribers(all.process(), all.since(), all.version(), clients);
     }
 
     /// Handles the request of a peer for all counts of this node.

@@ -133,7 +133,9 @@ public final class StateFiles {
     // --- at the donor
 
     private void write(long transfer, SavedState saved) {
-        var state = new OutgoingState(disk, transfer, saved.view().objects().weight(), pieceBytes);
+        // The size of a filtered state is not known in advance.
+        var estimate = saved.filter().isPresent() ? 0 : saved.view().objects().weight();
+        var state = new OutgoingState(disk, transfer, estimate, pieceBytes);
         outgoing.put(transfer, state);
         Runnable read = () -> send(Lane.READ, transfer, () -> state.read().ifPresent(host::tell));
         send(Lane.WRITE, transfer, () -> state.write(saved, read));

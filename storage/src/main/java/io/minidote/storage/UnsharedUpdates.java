@@ -27,7 +27,11 @@ public record UnsharedUpdates(String node, VectorClock shared, boolean arePinned
         var membership = status.membership();
         var shared = status.stable();
         for (var peer : status.peers()) {
-            if (membership.remains(peer.replica()) && !membership.isEdge(peer.replica())) {
+            // No hub could take the state of a scoped edge, so its log must outlast the loss of
+            // one.
+            if (membership.remains(peer.replica())
+                    && !membership.isEdge(peer.replica())
+                    && (!membership.isScoped(status.self()) || membership.hubs().size() == 1)) {
                 shared = shared.join(peer.clock());
             }
         }

@@ -65,6 +65,9 @@ public final class ClientRequests {
     private final ClockWaiters waitingForPublished = new ClockWaiters();
     private final Map<Long, OpenTransaction> open = new TreeMap<>();
 
+    /// Covers the clocks of the requests in both, while there are any.
+    private VectorClock awaited = VectorClock.EMPTY;
+
     /// Requests that wait until this replica may continue under its identity, and has caught up.
     private final Deque<Input.SessionRequest> undecided = new ArrayDeque<>();
 
@@ -129,6 +132,13 @@ public final class ClientRequests {
     /// True if no request is to be answered within `soon` because its time is over.
     public boolean isIdle(Duration soon) {
         return waiting() == 0 && !blockedUpdates.isDue(time.steady().plus(soon));
+    }
+
+    /// Covers the clocks that requests wait for.
+    public VectorClock awaited() {
+        return waitingForDelivered.size() + waitingForPublished.size() == 0
+                ? VectorClock.EMPTY
+                : awaited;
     }
 
     public int open() {
@@ -249,6 +259,7 @@ public final class ClientRequests {
                             "limit.waiting-requests",
                             most + " requests already wait for their clocks"));
         } else {
+            awaited = awaited().join(request.atLeast());
             waiting.add(request, clock);
         }
         return false;

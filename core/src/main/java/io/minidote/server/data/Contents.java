@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Folds;
 import io.minidote.membership.Upgrade;
+import io.minidote.scope.EdgeScope;
 import io.minidote.server.time.Recorded;
 import io.minidote.state.Move;
 import io.minidote.state.Objects;
@@ -50,6 +51,9 @@ public interface Contents extends Recorded {
 
     /// See [io.minidote.execution.WorkingState#isAlone].
     boolean isAlone();
+
+    /// The scope for which this data is filtered; all at a hub.
+    EdgeScope scope();
 
     /// The format level.
     int level();

@@ -23,6 +23,7 @@ import io.minidote.execution.ChangeListener;
 import io.minidote.execution.StateAudit;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Folds;
+import io.minidote.membership.HeldScope;
 import io.minidote.membership.Membership;
 import io.minidote.membership.MembershipAudit;
 import io.minidote.membership.Release;
@@ -86,6 +87,12 @@ public final class Data implements Contents {
 
     /// The working state adds the own writes that lose against concurrent ones.
     final LostWrites lostWrites;
+
+    /// It learns of each delivered transaction, and of each merge.
+    final ScopeBacklog backlog;
+
+    /// It changes only with a merge.
+    private EdgeScope scope;
 
     /// The objects that the current transaction has changed. It is empty between transactions.
     final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
@@ -154,6 +161,9 @@ public final class Data implements Contents {
                 "the saved view has %s, its heads %s",
                 view.clock(),
                 broadcast.delivered());
+        scope = HeldScope.of(state.get(HeldScope.KEY));
+        backlog = new ScopeBacklog(self, settings, this);
+        backlog.follow(view.clock());
         outbox = new Outbox(saved.appends(), view);
         outbox.chains.merge(view.clock(), saved.chains());
         keyChangeFeed = new KeyChangeFeed(state, this::followExpiry, settings.expiring().perStep());
@@ -181,7 +191,12 @@ public final class Data implements Contents {
                 var memory = new FrameReservation(frame.first(), state.layout().fits());
                 bytes.checkCounts(count -> memory.charge(Price.WRITE, count, 0));
             }
-            return FrameCodec.read(frame, before, bytes);
+            var decoded = FrameCodec.read(frame, before, bytes);
+            return decoded instanceof Decoded.Value<Tagged<Transaction>>(var tagged)
+                            && tagged.isFiltered()
+                            && scope.isAll()
+                    ? new Decoded.Malformed<>(0, "a whole transaction", "a filtered one")
+                    : decoded;
         } catch (FrameReservation.Missing missing) {
             throw missing;
         } catch (RuntimeException | StackOverflowError thrown) {
@@ -209,6 +224,10 @@ public final class Data implements Contents {
 
     public UnconfirmedExpiries unconfirmedExpiries() {
         return unconfirmedExpiries;
+    }
+
+    public ScopeBacklog backlog() {
+        return backlog;
     }
 
     public HashChains chains() {
@@ -350,7 +369,10 @@ public final class Data implements Contents {
         return state.view(
                 delivered(),
                 knowledge.stable(),
-                state.expiryIndex().isEmpty() && last.compareTo(expiry) < 0 ? last : expiry,
+                // Content outside a scope may expire, too.
+                state.expiryIndex().isEmpty() && scope.isAll() && last.compareTo(expiry) < 0
+                        ? last
+                        : expiry,
                 // No client waits for the first view.
                 hasBegun ? settings.expiring().perStep() : Integer.MAX_VALUE);
     }
@@ -409,6 +431,21 @@ public final class Data implements Contents {
         outbox.append(own);
         outbox.timeMarker.appended(tagged.time());
         logged(tagged.payload());
+        // Only an edge passes its own frames on in slices, and one of them may end parts.
+        backlog.add(
+                tagged,
+                !scope.isAll()
+                                && FrameCodec.readAlone(own.whole())
+                                        instanceof Decoded.Value<Tagged<Transaction>>(var inFrame)
+                        ? inFrame.payload()
+                        : tagged.payload());
+    }
+
+    /// The state of a peer has been merged.
+    void merged() {
+        scope = HeldScope.of(state.get(HeldScope.KEY));
+        backlog.merged();
+        followers.merged(delivered());
     }
 
     void logged(Transaction transaction) {
@@ -548,6 +585,11 @@ public final class Data implements Contents {
     /// The scope with which this replica was admitted.
     EdgeScope ownScope() {
         return membership().scope(self);
+    }
+
+    @Override
+    public EdgeScope scope() {
+        return scope;
     }
 
     @Override

@@ -581,6 +581,14 @@ public final class ExpiryCollector implements ExpiredKeys {
         if (hasBacklog() || shown.millis() - now > MachineClocks.CLOSE.toMillis()) {
             return true;
         }
+        // A scoped edge can't know whether the hubs wait for its time.
+        if (!data.scope().isAll()
+                && now - shown.millis()
+                        > Math.max(
+                                settings.expiring().delay().toMillis(),
+                                settings.limits().helloEvery().toMillis())) {
+            return true;
+        }
         if (index().isEmpty()) {
             return false;
         }

@@ -160,8 +160,9 @@ public final class Inbox {
         data.followers.delivered(tagged);
     }
 
-    public void append(Tagged<Transaction> tagged, Frame frame) {
-        data.outbox.append(frame);
+    public void append(Tagged<Transaction> tagged, Delivery<Transaction> delivery) {
+        data.outbox.append(delivery.frame());
+        data.backlog.add(tagged, delivery.tagged().payload());
         data.logged(tagged.payload());
     }
 }

@@ -96,6 +96,7 @@ public final class LogReader {
         time.replayed(tagged.time(), isOwn);
         data.followers.replayed(tagged, isOwn);
         data.outbox.replayed();
+        data.backlog.add(tagged, logged.payload());
         data.count(tagged.payload());
     }
 

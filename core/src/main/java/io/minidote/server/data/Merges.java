@@ -53,7 +53,7 @@ public final class Merges {
         knowledge.merge(view.stable());
         data.state.stabilize(knowledge.stable());
         time.follow(theirs.time());
-        data.followers.merged(data.delivered());
+        data.merged();
         data.outbox.countMerge();
         data.changed = true;
         data.outbox.emit(new Action.Adopt(data.saved()));

@@ -88,7 +88,7 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
     /// at the end of each dependency.
     @Override
     public boolean hasPastOf(Tagged<Transaction> tagged) {
-        if (tagged.runs() == Tagged.UNNAMED_RUNS) {
+        if (tagged.runs() == Tagged.UNNAMED_RUNS || tagged.isFiltered()) {
             return true;
         }
         var here = entered.upTo(tagged.first().replica(), tagged.after());

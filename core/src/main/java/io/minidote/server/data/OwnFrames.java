@@ -35,7 +35,8 @@ final class OwnFrames {
     ///
     /// @param whole the transaction as it is logged
     OwnFrame own(Tagged<Transaction> tagged, Frame whole) {
-        if (tagged.after().size() <= FEW) {
+        // A scoped edge does not know the true dependencies of the events that it has skipped.
+        if (tagged.after().size() <= FEW || !data.scope().isAll()) {
             return OwnFrame.of(whole);
         }
         var before = data.head(self);

@@ -18,7 +18,9 @@ import io.minidote.replica.Status;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.OriginRuns;
 import io.minidote.server.data.ReplicaOutput;
-import io.minidote.server.peers.Roles;
+import io.minidote.server.data.ScopeBacklog;
+import io.minidote.server.knowledge.Known;
+import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.state.SavedState;
 import io.minidote.store.Layout;
@@ -39,11 +41,14 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange implements Transfers {
 
     /// They begin at the end of the log, so they exist only after the replay.
-    private record Feeds(AntiEntropy antiEntropy, SentBounds bounds) {}
+    private record Feeds(AntiEntropy antiEntropy, SliceFeeds slices, SentBounds bounds) {}
 
     private final ReplicaId self;
     private final Settings settings;
-    private final Roles peers;
+    private final Presence peers;
+    private final Known knowledge;
+    private final ScopeBacklog backlog;
+    private final ScopeRules scopes;
     private final Times time;
     private final Contents data;
     private final ReplicaOutput output;
@@ -64,11 +69,13 @@ public final class Exchange implements Transfers {
             ReplicaId self,
             Settings settings,
             Layout layout,
-            Roles peers,
+            Presence peers,
             Times time,
+            Known knowledge,
             Contents data,
             ReplicaOutput output,
             OriginRuns originRuns,
+            ScopeBacklog backlog,
             Transit transit) {
         this.self = self;
         this.settings = settings;
@@ -78,6 +85,9 @@ public final class Exchange implements Transfers {
         this.output = output;
         this.originRuns = originRuns;
         this.transit = transit;
+        this.knowledge = knowledge;
+        this.backlog = backlog;
+        scopes = new ScopeRules(self, settings, peers, data);
         donor = new Donor(settings.freshCluster(), settings.limits(), transit, new Outlet());
         fetcher =
                 new StateFetcher(
@@ -90,7 +100,11 @@ public final class Exchange implements Transfers {
     /// @param waits whether transactions of an origin have arrived and wait for those of another
     public void begin(Predicate<ReplicaId> withholds, Predicate<ReplicaId> waits) {
         var logged = data.published().clock();
-        var bounds = new SentBounds(logged, peer -> data.membership().contains(peer), withholds);
+        var bounds =
+                new SentBounds(
+                        logged,
+                        peer -> data.membership().contains(peer),
+                        withholds.or(scopes::awaitsJoinOf));
         var antiEntropy =
                 new AntiEntropy(
                         self,
@@ -100,13 +114,34 @@ public final class Exchange implements Transfers {
                         transit,
                         waits,
                         new Outlet());
-        feeds = new Feeds(antiEntropy, bounds);
+        var slices =
+                new SliceFeeds(
+                        settings,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        output,
+                        backlog,
+                        originRuns,
+                        scopes,
+                        transit,
+                        bounds);
+        feeds = new Feeds(antiEntropy, slices, bounds);
     }
 
     // --- the machines, for the handlers of their messages
 
     public AntiEntropy feeds() {
         return requireNonNull(feeds).antiEntropy();
+    }
+
+    public SliceFeeds slices() {
+        return requireNonNull(feeds).slices();
+    }
+
+    public ScopeRules scopes() {
+        return scopes;
     }
 
     public SiteRoutes routes() {
@@ -137,7 +172,11 @@ public final class Exchange implements Transfers {
     public void tick(boolean hasData) {
         donor.tick(time.steady());
         fetcher.tick(time.steady());
-        feeds().tick(time.steady(), data.taken(), hasData && !fetcher.isBusy());
+        feeds().tick(
+                        time.steady(),
+                        data.taken(),
+                        hasData && !fetcher.isBusy() && !scopes.isScoped());
+        slices().tick();
     }
 
     /// The exchange with a node has ended.
@@ -145,6 +184,7 @@ public final class Exchange implements Transfers {
         transit.disconnected(peer);
         fetcher.disconnected(peer);
         feeds().disconnected(peer);
+        slices().reset(peer);
     }
 
     /// Begins the transfers that peers have asked for, at the end of a step.
@@ -157,10 +197,11 @@ public final class Exchange implements Transfers {
     public void pump() {
         feeds().published(data.published().clock());
         feeds().pump();
+        slices().pump();
     }
 
     public boolean isIdle() {
-        return !donor.isBusy() && !fetcher.isBusy() && feeds().isIdle();
+        return !donor.isBusy() && !fetcher.isBusy() && feeds().isIdle() && slices().isIdle();
     }
 
     /// Checks the invariants that are too costly for a node.
@@ -245,6 +286,26 @@ public final class Exchange implements Transfers {
                             && data.accepts(peer, Capability.CHAINED_BATCHES)
                     ? originRuns.markAt(origin, counter)
                     : PeerMessage.NO_RUN;
+        }
+
+        @Override
+        public boolean gives(ReplicaId peer, ReplicaId origin) {
+            return scopes.givesFrames(peer, origin);
+        }
+
+        @Override
+        public boolean takes(ReplicaId peer, ReplicaId origin) {
+            return scopes.takesFrames(peer, origin);
+        }
+
+        @Override
+        public boolean takesStateOf(ReplicaId donor) {
+            return scopes.takesState(donor);
+        }
+
+        @Override
+        public SavedState stateFor(ReplicaId receiver, SavedState saved) {
+            return scopes.stateFor(receiver, saved);
         }
 
         @Override

@@ -166,7 +166,7 @@ final class BriefFrames {
         var tail = inbox.tail(frame.first().replica());
         if (frame.last() <= tail.counter()
                 || frame.first().counter() > tail.counter() + 1
-                || !histories.continues(one.from(), frame, one.run())) {
+                || !histories.continues(one.from(), frame.first(), one.run())) {
             return Outcome.USELESS;
         }
         if (one.isWhole()) {

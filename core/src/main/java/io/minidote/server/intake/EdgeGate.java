@@ -69,7 +69,9 @@ final class EdgeGate {
     /// origin and all its parts certain to be here.
     boolean passes(Tagged<Transaction> tagged) {
         var origin = tagged.first().replica();
-        if (tagged.first().counter() > handedIn.getOrDefault(origin, 0L) || !judges(origin)) {
+        if (tagged.isFiltered()
+                || tagged.first().counter() > handedIn.getOrDefault(origin, 0L)
+                || !judges(origin)) {
             return true;
         }
         var breach = EdgeRights.of(origin, data.membership()).breach(inbox.preview(tagged));

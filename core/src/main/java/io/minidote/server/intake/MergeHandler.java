@@ -5,6 +5,7 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.execution.MergeRefused;
 import io.minidote.execution.StateMerge;
+import io.minidote.membership.Membership;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Input.FetchFailed.Cause;
@@ -213,6 +214,7 @@ public final class MergeHandler {
 
     private boolean mayFetch(ReplicaId peer) {
         return life.phase() != Phase.EMPTY
+                && exchange.scopes().takesState(peer)
                 && !heldOrigins.contains(peer)
                 && !conflicts.contains(peer)
                 && !life.hasEnded();
@@ -233,7 +235,7 @@ public final class MergeHandler {
         }
         exchange.fetcher().giveUpLogOf(peer);
         var donor = exchange.fetcher().donorWithLog(origin, taken.get(origin));
-        if (donor.isPresent()) {
+        if (donor.isPresent() && exchange.scopes().takesFrames(donor.get(), origin)) {
             exchange.feeds().puller().pullNow(donor.get(), origin, taken);
         } else if (mayFetch(peer)) {
             exchange.fetcher().begin(peer);
@@ -259,6 +261,10 @@ public final class MergeHandler {
     private void loaded(ReplicaId donor, Input.StateLoaded loaded) {
         var theirs = loaded.state();
         var view = theirs.view();
+        if (!hasOwnScope(donor, view.membership())) {
+            exchange.fetcher().discard("it is for another scope than the data here");
+            return;
+        }
         if (!theirs.isCoherent() || view.membership().cluster() != data.cluster()) {
             output.note("the state of " + donor + " contradicts itself and is not taken");
             exchange.fetcher().done();
@@ -278,6 +284,19 @@ public final class MergeHandler {
                         mayDraft(),
                         slices + 1);
         mergeSlice(merging);
+    }
+
+    /// A merge would take the keys that only one side's scope has for removed ones.
+    private boolean hasOwnScope(ReplicaId donor, Membership theirs) {
+        if (data.delivered().isEmpty()) {
+            return true;
+        }
+        var scope = theirs.scope(self);
+        if (theirs.contains(self)) {
+            admissions.offered(donor, scope);
+        }
+        return scope.equals(data.scope())
+                && (!theirs.isScoped(donor) || theirs.scope(donor).equals(scope));
     }
 
     private boolean mayDraft() {

@@ -8,6 +8,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Settings;
+import io.minidote.scope.EdgeScope;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Evictor;
 import io.minidote.server.data.ExpiryCollector;
@@ -59,6 +60,7 @@ public final class RemoteApplier {
     private final Evictor evictor;
     private final ExpiryCollector expiries;
     private final BriefFrames briefs;
+    private final SliceApplier slices;
     private final EdgeGate gate;
 
     /// Number of frames beyond `limit.transaction`. Frames behind a lost message, or without room
@@ -120,6 +122,13 @@ public final class RemoteApplier {
         this.peerReports = peerReports;
         gate = new EdgeGate(self, data, inbox, heldOrigins, output);
         inbox.checkTwice(gate::passes);
+        slices =
+                new SliceApplier(
+                        data,
+                        output,
+                        exchange.scopes(),
+                        histories,
+                        (from, frame) -> receive(from, from, Arrival.unread(frame)));
         briefs =
                 new BriefFrames(
                         settings,
@@ -168,11 +177,11 @@ public final class RemoteApplier {
     }
 
     public long malformed() {
-        return malformed + briefs.malformed();
+        return malformed + briefs.malformed() + slices.malformed();
     }
 
     public void updates(ReplicaId from, PeerMessage.Updates updates) {
-        if (conflicts.contains(from)) {
+        if (conflicts.contains(from) || !takesFrames(from, updates.origin())) {
             return;
         }
         var fresh = false;
@@ -187,7 +196,7 @@ public final class RemoteApplier {
             var frame = arrivals.get(i).frame();
             if (briefs.holdBehind(sender, frame, updates.run())) {
                 isHeld = true;
-            } else if (histories.continues(sender, frame, updates.run())) {
+            } else if (histories.continues(sender, frame.first(), updates.run())) {
                 fresh |= receive(sender, from, arrivals.get(i));
             } else {
                 break;
@@ -197,6 +206,29 @@ public final class RemoteApplier {
             exchange.transit().arrivedInVain(from.name());
         }
         reportReceived(from, updates.origin(), updates.end(), fresh);
+    }
+
+    private boolean takesFrames(ReplicaId from, ReplicaId origin) {
+        if (exchange.scopes().isScoped() && !life.isComplete()) {
+            admissions.offered(from, EdgeScope.ALL);
+        }
+        return exchange.scopes().takesFrames(from, origin);
+    }
+
+    public void slice(ReplicaId from, PeerMessage.Slice slice) {
+        var scopes = exchange.scopes();
+        slice.scope().ifPresent(scope -> admissions.offered(from, scope));
+        if (scopes.isScoped()
+                && scopes.serves(from)
+                && slice.scope().map(data.scope()::equals).orElse(true)
+                && !conflicts.contains(from)) {
+            var before = data.delivered();
+            slices.receive(from, slice);
+            if (!data.delivered().equals(before)) {
+                exchange.transit().arrived(from.name());
+            }
+            evictor.afterPeers();
+        }
     }
 
     private List<Arrival<Transaction>> read(List<Frame> frames) {
@@ -249,6 +281,9 @@ public final class RemoteApplier {
     }
 
     public void brief(ReplicaId from, PeerMessage.Brief brief) {
+        if (!takesFrames(from, brief.origin())) {
+            return;
+        }
         var fresh = briefs.receive(from, brief);
         reportReceived(from, brief.origin(), false, fresh);
     }
@@ -273,7 +308,10 @@ public final class RemoteApplier {
 
     public void probed(ReplicaId from, PeerMessage.Probe probe) {
         if (data.membership().contains(from)) {
-            var pushed = exchange.feeds().puller().pushedBy(from, data.taken());
+            var pushed =
+                    exchange.scopes().isScoped()
+                            ? data.taken()
+                            : exchange.feeds().puller().pushedBy(from, data.taken());
             output.send(from.name(), new PeerMessage.Taken(pushed));
         }
         output.send(from.name(), new PeerMessage.Echo(probe.number()));
@@ -392,6 +430,9 @@ public final class RemoteApplier {
         if (!membership.isForgotten(origin) || !membership.contains(self)) {
             return true;
         }
+        if (exchange.scopes().isScoped() && !membership.isOrWasEdge(from)) {
+            return !membership.retired().containsKey(origin); // it has no say in cuts
+        }
         return membership.mayTake(origin, frame.last(), from)
                 || frame.last()
                         <= inbox.needed(origin, other -> membership.vouchesFor(other, origin));
@@ -417,6 +458,6 @@ public final class RemoteApplier {
 
         lender.delivered(tagged);
         strong.applied(tagged);
-        inbox.append(tagged, delivery.frame());
+        inbox.append(tagged, delivery);
     }
 }

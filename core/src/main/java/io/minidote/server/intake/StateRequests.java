@@ -63,7 +63,9 @@ public final class StateRequests {
     /// @return false if the request is too early
     private boolean answer(ReplicaId from, PeerMessage.AskForState ask) {
         if (comparisons.mayDonate(from)) {
-            if (!admissions.mayServe(from) || !reports.mayGive(from)) {
+            if (!admissions.mayServe(from)
+                    || !exchange.scopes().givesState(from)
+                    || !reports.mayGive(from)) {
                 return false;
             }
             exchange.donor().asked(from, ask);

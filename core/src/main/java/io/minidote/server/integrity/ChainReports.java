@@ -116,9 +116,14 @@ final class ChainReports {
                                 }));
     }
 
-    /// The copy of a disk starts over by itself, so the [IdentityCheck] comes first.
+    /// The copy of a disk starts over by itself, so the [IdentityCheck] comes first. Each scoped
+    /// edge has other frames.
     private boolean isCompared(ReplicaId peer) {
-        return data.membership().remains(peer) && !life.hasEnded() && !history.compares(peer);
+        return data.membership().remains(peer)
+                && data.scope().isAll()
+                && !data.membership().isScoped(peer)
+                && !life.hasEnded()
+                && !history.compares(peer);
     }
 
     boolean differs(ReplicaId peer) {

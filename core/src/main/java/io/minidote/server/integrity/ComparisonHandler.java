@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
 /// if they get no request. A member that is told that it is contradicted compares again itself, so
 /// false findings don't last.
 ///
-/// Only hubs count for a majority, and an edge keeps its own findings to itself.
+/// Only hubs count for a majority, and an edge keeps its own findings to itself. A scoped edge
+/// takes part only in the comparisons that it or a neighbour begins, which cover its scope.
 ///
 /// Findings are not stored. A restarted node gets them from its peers.
 public final class ComparisonHandler implements Comparison.Host, Respondent.Host {
@@ -125,12 +126,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
         this.watches = watches;
         this.status = status;
         patience = time.retries(PATIENCE);
-        participant =
-                new Respondent(
-                        this,
-                        exchange.transit(),
-                        name -> Parts.isPart(name.bucket(), name.key()),
-                        patience);
+        participant = new Respondent(this, exchange.transit(), patience);
         round = settings.freshCluster();
     }
 
@@ -160,7 +156,8 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
 
     public void received(ReplicaId from, ComparisonMessage message) {
         var now = time.steady();
-        if (!data.membership().remains(from)
+        if (!(data.membership().remains(from)
+                        && (from.equals(self) || exchange.scopes().serves(from)))
                 && !(message instanceof ComparisonMessage.AskElsewhere)) {
             return;
         }
@@ -314,6 +311,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
         latest.ifPresent(findings ->
                 data.membership().remaining().stream()
                         .filter(member -> !member.equals(self) && names.test(member.name()))
+                        .filter(member -> !exchange.scopes().isScoped(member))
                         .forEach(member -> send(member, new ComparisonMessage.Found(findings))));
     }
 
@@ -354,7 +352,23 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
 
     @Override
     public SortedSet<ReplicaId> reachable() {
-        return includesEdges || peers.isEdge() ? peers.heardMembers() : peers.heardHubs();
+        if (!includesEdges && !peers.isEdge()) {
+            return peers.heardHubs();
+        }
+        var scopes = exchange.scopes();
+        var members = new TreeSet<>(peers.heardMembers());
+        members.removeIf(it ->
+                !it.equals(self) && (scopes.isScoped() ? !scopes.serves(it) : scopes.isScoped(it)));
+        return members;
+    }
+
+    /// Parts change without an effect.
+    @Override
+    public Predicate<KeyName> leftOut(ReplicaId coordinator) {
+        var filter = exchange.scopes().between(coordinator).orElse(null);
+        return filter == null
+                ? name -> Parts.isPart(name.bucket(), name.key())
+                : name -> !filter.isCompared(name.bucket(), name.key());
     }
 
     @Override

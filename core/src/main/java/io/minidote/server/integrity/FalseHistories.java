@@ -122,14 +122,14 @@ public final class FalseHistories {
     /// Whether a frame may follow the events here.
     ///
     /// @param run the mark of the run of the event before it
-    public boolean continues(ReplicaId sender, Frame frame, int run) {
-        var origin = frame.first().replica();
-        var before = frame.first().counter() - 1;
+    public boolean continues(ReplicaId sender, Dot first, int run) {
+        var origin = first.replica();
+        var before = first.counter() - 1;
         if (!originRuns.contradicts(origin, before, run)) {
             return true;
         }
         if (before <= delivered(origin)) {
-            found(sender, frame.first(), Proof.OTHER_RUN);
+            found(sender, first, Proof.OTHER_RUN);
         } else {
             // The waiting ones may be the false ones. Both senders are asked again.
             inbox.drop(origin);
@@ -157,13 +157,14 @@ public final class FalseHistories {
         }
         // The updates of a replica that a copy has admitted fail too, but that is not the cause.
         var origins = new ArrayList<>(theirs.view().clock().replicas());
+        var knowsDependencies = !data.membership().isScoped(donor);
         origins.sort(Comparator.comparing(origin -> !data.membership().contains(origin)));
         for (var origin : origins) {
             var count = theirs.view().clock().get(origin);
             var both = Math.min(count, delivered(origin));
             if (isWhole && both > 0 && hasOtherRun(theirs, origin, both)) {
                 found(donor, new Dot(origin, both), Proof.OTHER_DATA);
-            } else if (count > both && lacksStable(theirs, origin)) {
+            } else if (count > both && knowsDependencies && lacksStable(theirs, origin)) {
                 found(donor, new Dot(origin, both + 1), Proof.UNSEEN_STABLE);
             } else if (isWhole
                     && count > both

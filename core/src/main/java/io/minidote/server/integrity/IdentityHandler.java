@@ -192,6 +192,23 @@ public final class IdentityHandler {
         }
     }
 
+    /// A scoped edge has pruned own updates that no hub has any more. No hub can take its state.
+    public void pruned(ReplicaId edge, PeerMessage.Pruned pruned) {
+        var membership = data.membership();
+        var has = data.taken().get(edge);
+        if (!peers.isEdge()
+                && membership.isScoped(edge)
+                && pruned.origin().equals(edge)
+                && pruned.wholeFrom() > has + 1
+                && membership.hubs().stream()
+                        .allMatch(hub ->
+                                hub.equals(self)
+                                        || peers.reaches(hub)
+                                                && knowledge.reported(hub).get(edge) <= has)) {
+            overrule(edge);
+        }
+    }
+
     /// Whether a member has compared, and has events of this replica beyond the common ones or of
     /// its present run.
     private boolean follows(ReplicaId member, long common) {

@@ -3,6 +3,7 @@ package io.minidote.server.members;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
+import io.minidote.scope.EdgeScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -24,6 +25,10 @@ public interface Admissions {
 
     /// Why this replica would have to start over with these members and events.
     Optional<String> whyStartOver(Membership membership, VectorClock delivered);
+
+    /// A peer sends data for a scope. An edge with data for another one starts over, if that peer
+    /// is a hub.
+    void offered(ReplicaId peer, EdgeScope scope);
 
     /// Tells a peer that the cluster goes on without it.
     void tellForgotten(ReplicaId peer);

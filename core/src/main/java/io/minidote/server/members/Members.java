@@ -11,6 +11,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.scope.EdgeScope;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.Issuer;
@@ -66,6 +67,7 @@ public final class Members implements Admissions {
     private final RemovalHandler removals;
 
     private final AbsentEdges absentEdges;
+    private final ScopeChange scopeChange;
     private final FoldHandler folds;
     private final UpgradeHandler upgrades;
     private final SiteAnnouncement site;
@@ -138,6 +140,7 @@ public final class Members implements Admissions {
                         writer,
                         leaves,
                         accusations);
+        scopeChange = new ScopeChange(self, life, peers, data);
         absentEdges = new AbsentEdges(settings, peers, time, knowledge, data, output);
         site = new SiteAnnouncement(self, peers, data, copies);
         folds = new FoldHandler(life, peers, time, knowledge, data, exchange, merges, writer);
@@ -188,6 +191,7 @@ public final class Members implements Admissions {
     /// Takes the steps that are due. Removals come before joins, because a join may wait for the
     /// name of a removed member.
     public void step() {
+        scopeChange.check();
         issuer.perform(absentEdges);
         issuer.perform(grants);
         issuer.perform(removals);
@@ -334,6 +338,11 @@ public final class Members implements Admissions {
     @Override
     public Optional<String> whyStartOver(Membership membership, VectorClock delivered) {
         return removalDecision.whyStartOver(membership, delivered);
+    }
+
+    @Override
+    public void offered(ReplicaId peer, EdgeScope scope) {
+        scopeChange.offered(peer, scope);
     }
 
     @Override

@@ -134,9 +134,13 @@ public final class Uplinks {
     public void greeted(String name) {
         var link = link(name);
         if (link != null) {
-            var pause = Collections.min(List.of(Durations.times(greeting, ONE_OF), LONGEST_PAUSE));
-            link.nextGreeting = table.now().plus(pause);
+            link.nextGreeting = table.now().plus(pause(greeting));
         }
+    }
+
+    /// The time between two greetings on an idle link.
+    public static Duration pause(Duration greeting) {
+        return Collections.min(List.of(Durations.times(greeting, ONE_OF), LONGEST_PAUSE));
     }
 
     /// Makes the next round greet a peer that has lost its channel, or forgotten this replica.

@@ -168,6 +168,7 @@ public final class PeerReports {
 
     public void connected(String peer) {
         peers.opened(peer);
+        exchange.slices().reset(peer);
         histories.reset(peer);
 
         sites.dropBase(peer);
@@ -314,6 +315,7 @@ public final class PeerReports {
 
     /// Reports without the usual pause, because this replica is about to stop.
     public void reportToAll() {
+        exchange.slices().revealAll();
         reportTo(peers.connected());
     }
 
@@ -520,6 +522,7 @@ public final class PeerReports {
         history.meet(from, report.clock());
         exchange.bounds().reached(from, report.time());
         exchange.feeds().acknowledged(from, report.clock(), routing);
+        exchange.slices().acknowledged(from);
         if (routing.isEmpty()) {
             uplinks.greetSoon(from.name());
         }

@@ -9,6 +9,8 @@ import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.Exchange;
 import io.minidote.server.peers.Presence;
+import io.minidote.server.time.Times;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +24,7 @@ public final class PromptReports {
     private record Question(VectorClock clock, VectorClock told) {}
 
     private final Presence peers;
+    private final Times time;
     private final Contents data;
     private final Exchange exchange;
     private final ReplicaOutput output;
@@ -33,13 +36,20 @@ public final class PromptReports {
     /// Covers all questions of this replica.
     private VectorClock asked = VectorClock.EMPTY;
 
+    /// The same for the requests of slices, until they are repeated.
+    private VectorClock askedOfHub = VectorClock.EMPTY;
+
+    private Instant nextRequest = Instant.MIN;
+
     public PromptReports(
             Presence peers,
+            Times time,
             Contents data,
             Exchange exchange,
             ReplicaOutput output,
             PeerReports reports) {
         this.peers = peers;
+        this.time = time;
         this.data = data;
         this.exchange = exchange;
         this.output = output;
@@ -65,6 +75,20 @@ public final class PromptReports {
                         output.send(peer.name(), question);
                     }
                 });
+    }
+
+    /// A scoped edge asks its uplink for the events that clients wait for. Foreign ones would
+    /// arrive only with the next greeting.
+    public void askForSlices(VectorClock awaited) {
+        if (!exchange.scopes().isScoped()
+                || data.delivered().covers(awaited)
+                || askedOfHub.covers(awaited) && time.steady().isBefore(nextRequest)) {
+            return;
+        }
+        askedOfHub = awaited;
+        nextRequest = time.steady().plus(time.retries(1));
+        var request = new PeerMessage.AskForSlice(data.delivered().lacking(awaited));
+        peers.uplink().ifPresent(hub -> output.send(hub.name(), request));
     }
 
     public void received(ReplicaId from, VectorClock clock) {

@@ -201,12 +201,43 @@ final class SiteReports {
         }
     }
 
+    /// The earlier clocks of a channel, if the peer is a scoped edge that need not skip yet.
+    private Optional<ReportChannel.Content> concealed(ReportChannel channel, ReportState state) {
+        if (!exchange.slices().conceals(channel.peer)) {
+            return Optional.empty();
+        }
+        var last = channel.lastSent();
+        var shown = last.state();
+        return shown.clock().isEmpty() || shown.clock().equals(state.clock())
+                ? Optional.empty()
+                : Optional.of(
+                        new ReportChannel.Content(
+                                new ReportState(
+                                        shown.clock(),
+                                        shown.floor(),
+                                        state.hears(),
+                                        shown.given(),
+                                        shown.stable()),
+                                last.time(),
+                                routes().routingFor(channel.peer)));
+    }
+
+    private ReportState shown(ReportChannel channel, ReportState state) {
+        return concealed(channel, state).map(ReportChannel.Content::state).orElse(state);
+    }
+
     void send(ReportChannel channel, ReportState state, boolean greets) {
+        var content = concealed(channel, state).orElse(null);
+        if (content == null) {
+            exchange.slices().shows(channel.peer);
+            content =
+                    new ReportChannel.Content(
+                            state, data.published().time(), routes().routingFor(channel.peer));
+        }
         output.send(
                 channel.peer.name(),
                 channel.write(
-                        new ReportChannel.Content(
-                                state, data.published().time(), routes().routingFor(channel.peer)),
+                        content,
                         greets ? Optional.of(time.message()) : Optional.empty(),
                         confirms(channel.peer)));
     }
@@ -221,7 +252,7 @@ final class SiteReports {
     /// Whether a greeting would tell a peer nothing new.
     boolean isSettled(ReportChannel channel, ReportState state) {
         return confirms(channel.peer)
-                && channel.isSettled(state, routes().routingFor(channel.peer));
+                && channel.isSettled(shown(channel, state), routes().routingFor(channel.peer));
     }
 
     List<ReplicaId> partners() {
@@ -232,6 +263,9 @@ final class SiteReports {
     boolean needs(ReportChannel channel, ReportState state, List<ReplicaId> partners) {
         var last = channel.lastSent();
         var peer = channel.peer;
+        if (exchange.slices().conceals(peer)) {
+            return false;
+        }
         // Otherwise the caller of a strong write could ask for its copies only a round trip later.
         var awaited = data.strong().group().filter(_ -> !copies.rule().isLocal());
         if (Stream.concat(last.routing().wanted().stream(), awaited.stream())

@@ -155,6 +155,9 @@ final class Network {
         if (!run.roles.areLinked(from, to)) {
             run.tell(new Event.SentBeyondSite(run.roles.isEdge(from) ? from : to, envelope));
         }
+        if (run.roles.isScoped(to)) {
+            run.tell(new Event.SentToScoped(to, envelope));
+        }
         var connection = uplinks.between(from, to);
         if (connection == null) {
             return;

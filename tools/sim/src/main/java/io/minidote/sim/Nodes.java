@@ -2,16 +2,23 @@ package io.minidote.sim;
 
 import io.minidote.broadcast.Role;
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.edge.ShopClient;
 import io.minidote.sim.random.Chance;
+import io.minidote.state.View;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /// The nodes: those of the beginning, and others that join and leave.
-final class Nodes implements Iterable<SimulatedNode> {
+final class Nodes implements Iterable<SimulatedNode>, ShopClient.Machines {
 
     private final Run run;
     private final Network network;
@@ -45,6 +52,9 @@ final class Nodes implements Iterable<SimulatedNode> {
         var node = new SimulatedNode(name, peers, this, run, network, chance.split(), maker);
         if (node.isEdge()) {
             run.tell(new Event.EdgeAdded(name));
+        }
+        if (run.roles.isScoped(name)) {
+            run.tell(new Event.ScopeGranted(name, run.roles.scopes.of(name)));
         }
         nodes.add(node);
         network.add(node);
@@ -105,11 +115,42 @@ final class Nodes implements Iterable<SimulatedNode> {
         return nodes.stream().filter(other -> other != node).toList();
     }
 
-    /// The events that are on the disks of other nodes for certain.
+    /// The events that are on the disks of other nodes for certain. A scoped edge is no copy of the
+    /// events of others.
     VectorClock elsewhere(SimulatedNode node) {
         return without(node).stream()
+                .filter(other -> !run.roles.isScoped(other.name()))
                 .map(SimulatedNode::durable)
                 .reduce(VectorClock.EMPTY, VectorClock::join);
+    }
+
+    @Override
+    public List<String> names() {
+        return stream().map(SimulatedNode::name).toList();
+    }
+
+    private SimulatedNode named(String name) {
+        return stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
+    }
+
+    @Override
+    public View published(String node) {
+        return named(node).published();
+    }
+
+    @Override
+    public void ask(
+            String node, Event.Kind kind, BiFunction<CallId, Instant, Input.Request> request) {
+        named(node)
+                .ask(
+                        "shops",
+                        kind,
+                        VectorClock.EMPTY,
+                        Duration.ofSeconds(1),
+                        List.of(),
+                        List.of(),
+                        request,
+                        Asker.NOBODY);
     }
 
     Stream<SimulatedNode> stream() {

@@ -5,6 +5,8 @@ import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.EdgeLayout;
+import io.minidote.sim.edge.ScopeLayout;
+import io.minidote.sim.edge.WholeEvents;
 import io.minidote.sim.model.Recording;
 import io.minidote.sim.tally.Tally;
 import io.minidote.sim.time.Agenda;
@@ -24,6 +26,7 @@ final class Run {
     final Tally tally = new Tally();
     final Groups groups = new Groups(this);
     private final List<Checker> checkers;
+    private final WholeEvents wholeEvents = new WholeEvents();
     private long requests;
     private boolean hasFaultyMember;
     private boolean hasFork;
@@ -37,7 +40,9 @@ final class Run {
     Run(List<Checker> checkers, Setup setup) {
         this.checkers = checkers;
         this.setup = setup;
-        roles = new EdgeLayout(has(Feature.EDGES), Feature.EDGES.chance(setup.seed()));
+        var scopes =
+                new ScopeLayout(setup.hasScopes() ? Feature.EDGES.chance(~setup.seed()) : null);
+        roles = new EdgeLayout(has(Feature.EDGES), scopes, Feature.EDGES.chance(setup.seed()));
         sites = new Sites(this);
     }
 
@@ -50,6 +55,14 @@ final class Run {
     }
 
     void tell(Event event) {
+        if (roles.scopes.isEmpty()) {
+            tellCheckers(event);
+        } else {
+            wholeEvents.pass(event, this::tellCheckers);
+        }
+    }
+
+    private void tellCheckers(Event event) {
         if (event instanceof Event.Lost(var replica, _)) {
             groups.lostDisk(replica);
         } else if (event instanceof Event.Measured measured) {

@@ -181,7 +181,10 @@ final class Session {
             return chance.pick(repeatable);
         }
         var request = RequestId.of(name + "/" + ++named);
-        repeatable.add(request);
+        // A scoped edge does not know the request ids of other nodes.
+        if (!run.setup.hasScopes()) {
+            repeatable.add(request);
+        }
         if (repeatable.size() > REPEATABLE) {
             repeatable.removeFirst();
         }

@@ -3,11 +3,15 @@ package io.minidote.sim;
 import io.minidote.membership.Release;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.checker.CostFollowsScope;
 import io.minidote.sim.checker.CrossesOnce;
 import io.minidote.sim.checker.MemberFault;
+import io.minidote.sim.checker.NoHonestExpelled;
 import io.minidote.sim.checker.NoWaitExpires;
+import io.minidote.sim.checker.NothingLeaks;
 import io.minidote.sim.checker.NothingSentTwice;
 import io.minidote.sim.checker.QuietWhenIdle;
+import io.minidote.sim.checker.ScopeIsHistory;
 import io.minidote.sim.checker.StabilityAdvances;
 import io.minidote.sim.checker.TransfersResume;
 import io.minidote.sim.checker.WaitersAreServed;
@@ -104,6 +108,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     /// This and the next million seeds end with [Forks], each with the next script.
     static final long FORKS_FROM = 26_000_000;
+
+    /// This and the next million seeds have edges with scopes. Every tenth is [Kind#ONLY_EDGES],
+    /// and the others draw their further features.
+    static final long SCOPES_FROM = 27_000_000;
 
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
@@ -229,7 +237,24 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                 });
     }
 
+    /// A scope needs the newest format level, and the checkers of forks compare whole states.
+    private static Setup scoped(long seed) {
+        if (seed % 10 == 0) {
+            return new Setup(
+                    seed,
+                    Kind.ONLY_EDGES,
+                    EnumSet.of(Feature.EDGES, Feature.CRASHES, Feature.CUTS));
+        }
+        var features = EnumSet.copyOf(drawn(seed, true).features());
+        features.add(Feature.EDGES);
+        features.removeAll(EnumSet.of(Feature.MIXED_RELEASES, Feature.FORKS));
+        return new Setup(seed, Kind.DRAWN, features);
+    }
+
     private static Setup fixed(long seed, boolean isHonest) {
+        if (isHonest && isIn(seed, SCOPES_FROM)) {
+            return scoped(seed);
+        }
         if (isHonest && isIn(seed, SCRIPTS_FROM)) {
             return scripted(seed);
         }
@@ -325,6 +350,13 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
             case ONLY_WRONG_CLOCKS -> checkers.add(new WrongClocksEndSoon());
             case ONLY_QUEUES -> checkers.add(new WaitersAreServed());
         }
+        if (hasScopes()) {
+            checkers.addAll(
+                    List.of(new NothingLeaks(), new NoHonestExpelled(), new ScopeIsHistory()));
+            if (kind == Kind.ONLY_EDGES) {
+                checkers.add(new CostFollowsScope());
+            }
+        }
         return checkers;
     }
 
@@ -333,6 +365,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         return isIn(seed, FORKS_FROM)
                 ? scripts[(int) ((seed - FORKS_FROM) % scripts.length)]
                 : Forks.Script.DRAWN;
+    }
+
+    boolean hasScopes() {
+        return isIn(seed, SCOPES_FROM) && has(Feature.EDGES);
     }
 
     boolean hasLargeKeys() {

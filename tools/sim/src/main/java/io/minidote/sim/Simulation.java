@@ -7,6 +7,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.DiskFaults;
+import io.minidote.sim.edge.ShopClient;
 import io.minidote.sim.random.BoardChanges;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.LargeKeyChanges;
@@ -67,6 +68,7 @@ public final class Simulation {
     private final TightMemory tightMemory;
     private final MovingClients movingClients;
     private final Years years;
+    private final ShopClient shopClient;
     private final Pace pace;
     private final Quiet quiet;
     private final Probes probes;
@@ -143,6 +145,12 @@ public final class Simulation {
         movingClients = new MovingClients(nodes, run, Feature.FAILOVER.chance(options.seed()));
         moveOperator = new MoveOperator(run, nodes, Feature.MOVE_HOLD.chance(options.seed()));
         years = new Years(run, nodes, network, operator, workload);
+        shopClient =
+                new ShopClient(
+                        run.roles,
+                        run.agenda,
+                        Feature.EDGES.chance(~options.seed()).split(),
+                        nodes);
         pace = new Pace(run.agenda);
         probes = new Probes(run, pace, nodes, network);
         quiet =
@@ -228,6 +236,7 @@ public final class Simulation {
         buyer.stop();
         expiryClient.stop();
         limitClient.stop();
+        shopClient.stop();
         cacheClient.stop();
         moveOperator.stop();
         movingClients.stop();
@@ -262,6 +271,9 @@ public final class Simulation {
         if (run.has(Feature.CHANGE_FEED)) {
             new DeadlineClient(nodes, run).start();
         }
+        if (run.setup.hasScopes()) {
+            shopClient.start();
+        }
         if (run.has(Feature.MOVE_HOLD)) {
             moveOperator.act();
         }
@@ -284,6 +296,9 @@ public final class Simulation {
         }
         if (run.is(Setup.Kind.ONLY_EDGES)) {
             stayIdle();
+        }
+        if (run.is(Setup.Kind.ONLY_EDGES) && run.setup.hasScopes()) {
+            writeForeignKeys();
         }
         if (run.has(Feature.EDGES)
                 && !run.has(Feature.SLOW_LINKS)
@@ -366,6 +381,16 @@ public final class Simulation {
         run.tell(new Event.IdleBegan());
         pace.runFor(IDLE_FOR * greeting);
         run.tell(new Event.IdleEnded(IDLE_FOR));
+    }
+
+    private void writeForeignKeys() {
+        var greeting = SmallSettings.GREETING.toNanos() / 1_000;
+        run.tell(new Event.OnlyForeignWrites());
+        for (var i = 0; i < 2 * 2 * IDLE_FOR; i++) {
+            shopClient.writeForeign();
+            pace.runFor(greeting / 2);
+        }
+        run.tell(new Event.ForeignWritesEnded(2 * IDLE_FOR));
     }
 
     /// Stops an edge and those of the other sites for good, and lets a hub forget the first.

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.script;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.replica.Writing;
+import io.minidote.state.ReservedBuckets;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,10 +12,10 @@ import java.util.TreeMap;
 /// it.
 public final class FunctionLibraries {
 
-    public static final Bytes BUCKET = Bytes.of("minidote:libraries");
+    public static final Bytes BUCKET = ReservedBuckets.LIBRARIES;
 
     private static final TextBucket LIBRARIES = new TextBucket(BUCKET);
-    private static final TextBucket FUNCTIONS = new TextBucket(Bytes.of("minidote:functions"));
+    private static final TextBucket FUNCTIONS = new TextBucket(ReservedBuckets.FUNCTIONS);
 
     private FunctionLibraries() {}
 

@@ -14,6 +14,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
+import io.minidote.scope.EdgeScope;
 import io.minidote.sim.model.Execution;
 import io.minidote.sim.workload.Decision;
 import io.minidote.sim.workload.Mark;
@@ -138,7 +139,9 @@ public sealed interface Event {
     /// The events of one entry of a log.
     static List<Event> ofAppend(ReplicaId at, Tagged<Transaction> tagged) {
         var events = new ArrayList<Event>(List.of(new Appended(at, tagged)));
-        Sections.split(tagged).forEach(section -> events.add(new SectionAppended(at, section)));
+        if (!tagged.isFiltered()) {
+            Sections.split(tagged).forEach(section -> events.add(new SectionAppended(at, section)));
+        }
         return events;
     }
 
@@ -166,6 +169,18 @@ public sealed interface Event {
 
     /// A message leaves between an edge and a node outside its site, with or without a connection.
     record SentBeyondSite(String edge, Envelope envelope) implements Event {}
+
+    /// A new edge gets only a part of the data.
+    record ScopeGranted(String node, EdgeScope scope) implements Event {}
+
+    /// A message leaves for such an edge, with or without a connection.
+    record SentToScoped(String edge, Envelope envelope) implements Event {}
+
+    /// The cluster is quiet, except that the hubs write keys outside all scopes.
+    record OnlyForeignWrites() implements Event {}
+
+    /// This number of greetings has passed since then.
+    record ForeignWritesEnded(int greetings) implements Event {}
 
     /// The cluster is quiet, and the last reports have had their time.
     record IdleBegan() implements Event {}

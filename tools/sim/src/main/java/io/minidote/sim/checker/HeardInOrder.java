@@ -3,6 +3,8 @@ package io.minidote.sim.checker;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.eviction.EvictedKeys;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Transaction;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A subscriber at a replica hears each message at most once, after all that it follows, messages
 /// as well as data; and it hears it, as long as the replica runs and gets the transaction from a
@@ -28,6 +31,8 @@ final class HeardInOrder extends Checker {
 
     private final Map<ReplicaId, VectorClock> shown = new HashMap<>();
 
+    private final Map<String, EdgeScope> scopes = new HashMap<>(); // never iterated
+
     HeardInOrder() {
         super("heard in order");
     }
@@ -41,11 +46,22 @@ final class HeardInOrder extends Checker {
                 shown.remove(at);
             }
             case Event.Appended(var at, var tagged) -> {
-                var announced = tagged.payload().announced();
+                var scope = scopes.getOrDefault(at.name(), EdgeScope.ALL);
+                var announced =
+                        tagged.payload().announced().stream()
+                                .filter(it ->
+                                        scope.hasChannel(it.channel())
+                                                || it.channel().equals(EvictedKeys.CHANNEL))
+                                .toList();
                 if (!announced.isEmpty() && !StrongKeys.hasAnswers(tagged.payload())) {
-                    due.computeIfAbsent(at, _ -> new ArrayList<>()).add(tagged);
+                    due.computeIfAbsent(at, _ -> new ArrayList<>())
+                            .add(
+                                    tagged.with(
+                                            new Transaction.Changes(
+                                                    List.of(), Optional.empty(), announced)));
                 }
             }
+            case Event.ScopeGranted(var node, var scope) -> scopes.put(node, scope);
             case Event.Published(var at, var view) -> shown.put(at, view.clock());
             case Event.Announced(var at, var announcements) -> heard(at, announcements);
             case Event.Stepped(var at, _, _, _) ->

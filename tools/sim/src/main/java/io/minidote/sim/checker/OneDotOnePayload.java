@@ -6,6 +6,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportState;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.codec.FrameCodec;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,10 @@ final class OneDotOnePayload extends Checker {
                 if (frame.first().replica().equals(at)) {
                     synced.merge(at, frame.last(), Math::max);
                 }
-                look(frame);
+                // A filtered frame is a payload only if it is sent.
+                if (!FrameCodec.isFiltered(frame)) {
+                    look(frame);
+                }
             }
             case Event.Sent(var at, var envelope) -> {
                 requireSynced(at, envelope.message());

@@ -2,6 +2,7 @@ package io.minidote.sim.checker;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.Dot;
+import io.minidote.codec.FrameCodec;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -32,8 +33,10 @@ final class P12Intact extends Checker {
         switch (event) {
             case Event.Received(var at, var envelope, var altered) ->
                     check(!altered, "%s was given %s, which is not what was sent", at, envelope);
-            case Event.Persisted(_, var frame) -> logged.put(frame.first(), frame);
-            case Event.Replayed(var at, var frame) -> {
+            // Each scoped edge makes its own filtered frames.
+            case Event.Persisted(_, var frame) when !FrameCodec.isFiltered(frame) ->
+                    logged.put(frame.first(), frame);
+            case Event.Replayed(var at, var frame) when !FrameCodec.isFiltered(frame) -> {
                 var known = logged.getOrDefault(frame.first(), frame);
                 check(
                         known.equals(frame),

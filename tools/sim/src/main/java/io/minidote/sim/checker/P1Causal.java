@@ -47,7 +47,8 @@ final class P1Causal extends Checker {
                         had);
                 logged.put(at, had.with(tagged.last()));
             }
-            case Event.Published(var at, var view) ->
+            // The skips of a scoped edge may precede those of their causes: see ScopeIsHistory.
+            case Event.Published(var at, var view) when !Shops.isScoped(view) ->
                     view.clock()
                             .forEach((origin, counter) -> {
                                 var last = new Dot(origin, counter);

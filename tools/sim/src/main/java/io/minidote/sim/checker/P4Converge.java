@@ -48,6 +48,9 @@ final class P4Converge extends Checker {
     }
 
     private void compare(ReplicaId at, View view) {
+        if (Shops.isScoped(view)) {
+            return; // see ScopeIsHistory
+        }
         var sample = new Sample(view, new HashMap<>());
         samples.forEach((other, earlier) -> {
             if (!other.equals(at)) {

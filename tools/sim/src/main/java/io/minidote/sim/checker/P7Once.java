@@ -118,6 +118,9 @@ final class P7Once extends Checker {
     }
 
     private void remembers(ReplicaId at, View view) {
+        if (Shops.isScoped(view)) {
+            return; // it gets no request ids of other nodes
+        }
         answering.forEach((request, each) ->
                 check(
                         each.stream().noneMatch(one -> view.clock().contains(one.by()))

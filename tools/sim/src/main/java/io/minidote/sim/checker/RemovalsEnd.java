@@ -25,7 +25,7 @@ import java.util.TreeMap;
 /// admitted it too.
 ///
 /// The removal of an edge waits for no edge of another site. These stay within the cut although
-/// they have not reported.
+/// they have not reported. A scoped edge may have more, and then starts over.
 final class RemovalsEnd extends Checker {
 
     private static final int VISITS = 2;
@@ -147,6 +147,7 @@ final class RemovalsEnd extends Checker {
                 && view.membership().remains(member)
                 && (reported.getOrDefault(member, Set.of()).contains(cut.of())
                         || view.membership().isEdge(member)
+                                && !Shops.isScoped(view)
                                 && cut.known().isOrWasEdge(cut.of())
                                 && !cut.excused().contains(member))) {
             require(

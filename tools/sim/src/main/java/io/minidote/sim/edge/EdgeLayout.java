@@ -21,11 +21,13 @@ public final class EdgeLayout {
     private static final Duration FORGET_LATE = Duration.ofDays(30);
 
     private final Map<String, Role> edges = new TreeMap<>();
+    public final ScopeLayout scopes;
     private final Chance chance;
     private final int mostHubs;
     private final boolean forgetsSoon;
 
-    public EdgeLayout(boolean hasEdges, Chance chance) {
+    public EdgeLayout(boolean hasEdges, ScopeLayout scopes, Chance chance) {
+        this.scopes = scopes;
         this.chance = chance;
         if (hasEdges) {
             chance.pick(SITES).forEach(site -> add(Role.edge(site)));
@@ -34,9 +36,14 @@ public final class EdgeLayout {
         forgetsSoon = hasEdges && chance.percent(35);
     }
 
-    /// Names a new edge. Many rules prefer low names, so edges sort before and after the hubs.
+    /// Many rules prefer low names, so edges sort before and after the hubs.
+    static String name(int number) {
+        return (number % 2 == 0 ? "0e" : "ze") + number;
+    }
+
+    /// Names a new edge.
     public String add(Role role) {
-        var name = (edges.size() % 2 == 0 ? "0e" : "ze") + edges.size();
+        var name = name(edges.size());
         edges.put(name, role);
         return name;
     }
@@ -78,11 +85,16 @@ public final class EdgeLayout {
                 .toList();
     }
 
+    public boolean isScoped(String node) {
+        return !scopes.of(node).isAll();
+    }
+
     public boolean forgetsSoon() {
         return forgetsSoon;
     }
 
     public EdgeSettings settings(String node) {
-        return new EdgeSettings(role(node), forgetsSoon ? FORGET_SOON : FORGET_LATE);
+        return new EdgeSettings(
+                role(node), forgetsSoon ? FORGET_SOON : FORGET_LATE, scopes.grants());
     }
 }

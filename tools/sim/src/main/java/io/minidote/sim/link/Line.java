@@ -112,6 +112,7 @@ public final class Line {
     private static boolean hasData(PeerMessage message) {
         return message instanceof PeerMessage.Updates
                 || message instanceof PeerMessage.Brief
+                || message instanceof PeerMessage.Slice
                 || message instanceof PeerMessage.State;
     }
 

@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Edit;
+import io.minidote.membership.HeldScope;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
@@ -288,8 +289,16 @@ public final class Model {
 
     private int compare(ReplicaId at, View view, BitSet covered, Collection<Place> some) {
         removals.judgeView(at, covered);
-        some.forEach(
-                new Comparison(at, view, new Reader(covered, view.time().millis()), removals)::of);
+        var scope = HeldScope.of(view.objects().get(HeldScope.KEY));
+        some.stream()
+                .filter(key -> scope.reads(key.location.bucket(), key.location.key()))
+                .forEach(
+                        new Comparison(
+                                        at,
+                                        view,
+                                        new Reader(covered, view.time().millis()),
+                                        removals)
+                                ::of);
         return some.size();
     }
 }

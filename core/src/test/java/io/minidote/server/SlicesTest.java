@@ -1,0 +1,382 @@
+package io.minidote.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.KeyName;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.SavedCodec;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.crdt.ResettableCounter;
+import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
+import io.minidote.replica.Change;
+import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
+import io.minidote.replica.RequestId;
+import io.minidote.replica.Response;
+import io.minidote.scope.EdgeScope;
+import io.minidote.server.Cluster.Machine;
+import io.minidote.server.Cluster.Message;
+import io.minidote.state.ReservedBuckets;
+import io.minidote.transaction.Announcement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// An edge gets and holds only its scope, and no filtered data flows back.
+class SlicesTest extends TransferScenario {
+
+    /// Stands in each foreign name and value.
+    private static final String MARKER = "SECRET";
+
+    private static final String SHOP = "write b/shop:* read b/product:* channel shop:* user till";
+
+    private final Cluster cluster = new Cluster("a", "b");
+    private final EdgeLinks links = new EdgeLinks(cluster);
+    private final Machine a = cluster.machine("a");
+    private final Machine b = cluster.machine("b");
+    private final List<Message> messages = new ArrayList<>();
+    private int asked;
+
+    SlicesTest() {
+        var routes = cluster.fate;
+        cluster.fate =
+                message -> {
+                    var arriving = routes.apply(message);
+                    messages.addAll(arriving);
+                    return arriving;
+                };
+    }
+
+    private void grant(String name, String scope) {
+        var granted = EdgeScope.parse(List.of(scope.split(" ")));
+        a.ask(id -> new Input.Grant(id, name, granted));
+        pass(300);
+    }
+
+    private Machine edge(String name, String site, String hub, String scope) {
+        grant(name, scope);
+        var edge = links.add(name, site, hub);
+        assertThat(edge.replica.serves()).isTrue();
+        return edge;
+    }
+
+    private Machine shop() {
+        return edge("x", "", "a", SHOP);
+    }
+
+    private void pass(long millis) {
+        links.pass(millis);
+    }
+
+    private Response ask(Machine at, long millis, Function<CallId, Input> request) {
+        var name = "scoped " + asked++;
+        at.step(request.apply(new Cluster.Asked(name)));
+        cluster.deliverAll();
+        pass(millis);
+        return at.answer(name);
+    }
+
+    private static Key<ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>
+            counter(String name) {
+        return new Key<>(BUCKET, Bytes.of(name), ResettableCounter.TYPE);
+    }
+
+    private static Change<?, ?, ?> count(String name, long n) {
+        return new Change<>(counter(name), new ResettableCounter.Operation.Increment(n));
+    }
+
+    private static Change<?, ?, ?> assign(Bytes bucket, String name, String value) {
+        return new Change<>(
+                new Key<>(bucket, Bytes.of(name), LastWriterWinsRegister.TYPE),
+                new LastWriterWinsRegister.Operation.Assign(Bytes.of(value)));
+    }
+
+    private static void publish(Machine at, String channel, String text) {
+        at.update(
+                VectorClock.EMPTY,
+                writing -> {
+                    writing.announce(new Announcement(Bytes.of(channel), Bytes.of(text)));
+                    return new Intent.Outcome.Done(Bytes.EMPTY);
+                });
+    }
+
+    private void writeForeign(Machine hub) {
+        hub.update(count(MARKER, 1), count("product:tea", 1), assign(BUCKET, "other", MARKER));
+        hub.update(assign(Bytes.of(MARKER), "shop:1", "in another bucket"));
+        hub.update(assign(ReservedBuckets.USERS, "default", MARKER));
+        hub.update(assign(ReservedBuckets.USERS, "signing keys", MARKER));
+        hub.update(assign(ReservedBuckets.LIBRARIES, "library", MARKER));
+        publish(hub, "news", MARKER);
+        var request = RequestId.of(MARKER + asked++);
+        hub.update(
+                VectorClock.EMPTY,
+                Change.all(List.of(count("product:milk", 1))).once(request, _ -> Bytes.of(MARKER)));
+    }
+
+    private List<Message> to(Machine edge) {
+        return messages.stream().filter(it -> it.to().equals(edge.id.name())).toList();
+    }
+
+    private void assertHasNoMarker(Machine edge) {
+        edge.step(new Input.Capture());
+        assertThat(
+                        Stream.of(
+                                        to(edge).stream().map(Message::bytes),
+                                        edge.log.stream().map(Frame::bytes),
+                                        SavedCodec.chunks(edge.saved).stream())
+                                .flatMap(bytes -> bytes))
+                .noneMatch(bytes -> new String(bytes.toArray(), ISO_8859_1).contains(MARKER));
+        assertThat(cluster.malformed).isEmpty();
+    }
+
+    private static long states(Machine edge) {
+        return edge.wanted.stream().filter(Action.Adopt.class::isInstance).count();
+    }
+
+    @Test
+    void firstCopyAndUpdatesHaveOnlyTheScope() {
+        writeForeign(a);
+        edge("y", "", "b", "write b/" + MARKER + "*");
+        var x = shop();
+        assertThat(x.value(counter("product:tea"))).isEqualTo(1L);
+
+        writeForeign(b);
+        cluster.machine("y").update(count(MARKER + "2", 1));
+        edge("z", "", "b", "read b/" + MARKER + "*");
+        a.update(assign(ReservedBuckets.USERS, "till", "its hash"));
+        publish(b, "shop:news", "tea");
+        x.update(count("shop:sales", 5));
+        pass(1_000);
+
+        assertThat(x.value(counter("product:tea"))).isEqualTo(2L);
+        assertThat(x.view.objects().size(ReservedBuckets.USERS)).isOne();
+        assertThat(x.announced).extracting(it -> it.text().text()).containsExactly("tea");
+        assertThat(b.value(counter("shop:sales"))).isEqualTo(5L);
+        assertThat(states(x)).isOne();
+        assertHasNoMarker(x);
+    }
+
+    @Test
+    void foreignWritesCostAtMostTwentyBytesASecond() {
+        var x = shop();
+        pass(30_000);
+        messages.clear();
+
+        for (var i = 0; i < 1_000; i++) {
+            (i % 2 == 0 ? a : b).update(count("foreign" + i % 10, 1));
+            pass(100);
+        }
+
+        var ofEdge = messages.stream().filter(it -> it.from().equals("x") || it.to().equals("x"));
+        assertThat(ofEdge.mapToLong(it -> it.bytes().length()).sum()).isLessThan(100 * 20);
+        pass(30_000);
+        assertThat(status(a).stable()).isEqualTo(a.view.clock());
+        assertThat(x.view.clock()).isEqualTo(a.view.clock());
+    }
+
+    @Test
+    void sessionFromAHubNeedsNoGreeting() {
+        var x = shop();
+        var session = ((Response.Updated) b.update(count("foreign", 1))).clock();
+
+        assertThat(ask(x, 200, id -> new Input.Await(id, session, cluster.now.plusSeconds(1))))
+                .isInstanceOf(Response.Covered.class);
+    }
+
+    @Test
+    void edgeContinuesWithSlicesAtAnotherHubAndAfterRestarts() {
+        var x = shop();
+        links.disconnect("x");
+        writeForeign(a);
+        x.update(count("shop:sales", 1));
+        pass(5_000);
+        links.restart(b);
+        links.restart(x);
+        links.connect("x", "b");
+        pass(5_000);
+
+        assertThat(x.value(counter("product:tea"))).isEqualTo(1L);
+        assertThat(a.value(counter("shop:sales"))).isEqualTo(1L);
+        assertThat(states(x)).isOne();
+        links.restart(x);
+        assertThat(x.value(counter("product:tea"))).isEqualTo(1L);
+    }
+
+    @Test
+    void lostSliceIsSentAgain() {
+        var x = shop();
+        var routes = cluster.fate;
+        cluster.fate =
+                it -> it.content() instanceof PeerMessage.Slice ? List.of() : routes.apply(it);
+        a.update(count("product:tea", 1));
+        pass(200);
+        cluster.fate = routes;
+        a.update(count("product:tea", 1));
+        pass(3_000);
+
+        assertThat(x.value(counter("product:tea"))).isEqualTo(2L);
+    }
+
+    @Test
+    void stateAfterPruningIsFilteredAndKeepsUnsentWrites() {
+        var x = shop();
+        links.disconnect("x");
+        x.update(count("shop:sales", 1));
+        a.update(count("shop:sales", 2));
+        writeForeign(a);
+        pass(1_000);
+        a.prune();
+        links.introduce("a");
+        links.connect("x", "a");
+        pass(8_000);
+
+        assertThat(states(x)).isEqualTo(2);
+        assertThat(List.of(a, b, x)).allMatch(it -> it.value(counter("shop:sales")).equals(3L));
+        assertHasNoMarker(x);
+    }
+
+    @Test
+    void neighbourServesAnOfflineEdgeAndHandsInItsFrames() {
+        var first = edge("s1", "kiel", "a", SHOP);
+        var second = edge("s2", "kiel", "b", SHOP);
+        links.disconnect("s2");
+        writeForeign(a);
+        pass(1_000);
+        assertThat(second.value(counter("product:tea"))).isEqualTo(1L);
+
+        links.disconnect("s1");
+        second.update(count("shop:sales", 7));
+        pass(1_000);
+        cluster.cut("s1", "s2");
+        links.connect("s1", "a");
+        pass(15_000);
+
+        assertThat(b.value(counter("shop:sales"))).isEqualTo(7L);
+        assertThat(a.log)
+                .containsAll(
+                        second.log.stream()
+                                .filter(it -> it.first().replica().equals(second.id))
+                                .toList());
+        assertThat(status(first).faults().forks()).isEmpty();
+    }
+
+    @Test
+    void edgesOfOneSiteWithOtherScopesExchangeNothing() {
+        var first = edge("s1", "kiel", "a", SHOP);
+        var second = edge("s2", "kiel", "b", "write b/" + MARKER + "*");
+        var whole = edge("s3", "kiel", "b", "all");
+        second.update(count(MARKER, 1));
+        whole.update(count(MARKER, 1));
+        pass(3_000);
+
+        assertThat(a.value(counter(MARKER))).isEqualTo(2L);
+        assertHasNoMarker(first);
+    }
+
+    @Test
+    void edgeWithEventsOfALostHubGivesThemToNoHubAndStartsOver() {
+        var x = shop();
+        cluster.cut("a", "b");
+        a.update(count("product:tea", 1), count("foreign", 1));
+        pass(500);
+        var known = b.view.clock().get(a.id);
+        cluster.cut("a", "x");
+        links.connect("x", "b");
+        pass(12_000);
+        assertThat(b.view.clock().get(a.id)).isEqualTo(known);
+
+        assertThat(b.forgetByForce("a")).isInstanceOf(Response.Forgotten.class);
+        pass(10_000);
+
+        assertThat(b.view.membership().retired().get(a.id).at()).isEqualTo(known);
+        assertThat(b.value(counter("product:tea"))).isEqualTo(0L);
+        assertThat(x.startOver).isTrue();
+    }
+
+    @Test
+    void hubRefusesAFilteredFrameFromAnySender() {
+        var x = shop();
+        cluster.cut("a", "b");
+        a.update(count("product:tea", 1), count("foreign", 1));
+        pass(500);
+
+        var forged = new PeerMessage.Updates(a.id, List.of(x.log.getLast()), false);
+        for (var sender : List.of(x.id, a.id)) {
+            b.step(new Input.Received(new Envelope(sender, b.view.membership().cluster(), forged)));
+        }
+
+        assertThat(b.value(counter("product:tea"))).isEqualTo(0L);
+    }
+
+    @Test
+    void filteredDataNeverServesAsThatOfAHub() {
+        var x = shop();
+        cluster.roles.remove("x");
+        x.restartAs(new ReplicaId("x", 99));
+
+        assertThat(x.startOver).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"all", "write b/shop:* read b/*"})
+    void dataOfAnotherScopeIsNotContinued(String scope) {
+        var x = shop();
+        links.disconnect("x");
+        grant("x", scope);
+        pass(12_000);
+        x.restartAs(new ReplicaId("x", 99));
+        links.connect("x", "a");
+        pass(8_000);
+
+        assertThat(x.startOver).isTrue();
+    }
+
+    @Test
+    void foreignKeyExpiresAndIsRemoved() {
+        shop();
+        var life = new Key<>(BUCKET, Bytes.of("foreign"), Expiry.TYPE);
+        a.update(
+                count("foreign", 1),
+                new Change<>(
+                        life,
+                        new Expiry.Operation.ExpireAt(cluster.now.plusSeconds(40).toEpochMilli())));
+        pass(110_000);
+
+        assertThat(a.view.objects().size(BUCKET)).isZero();
+    }
+
+    @Test
+    void comparisonsCoverTheScopeAndRaiseNoFalseAlarm() {
+        var x = shop();
+        writeForeign(a);
+        assertThat(ask(a, 3_000, Input.Verify::new)).isInstanceOf(Response.Inspected.class);
+        assertThat(status(a).comparison().latest().orElseThrow().differences()).isEmpty();
+        a.update(count("foreign", 1));
+        assertThat(ask(x, 3_000, Input.Verify::new)).isInstanceOf(Response.Inspected.class);
+        assertThat(status(x).comparison().latest().orElseThrow().differences()).isEmpty();
+
+        var tea = counter("product:tea");
+        x.step(new Input.Capture());
+        x.saved = ComparisonTest.altered(x.saved, objects -> objects.put(tea, tea.type().empty()));
+        links.restart(x);
+        pass(5_000);
+        ask(x, 3_000, Input.Verify::new);
+
+        assertThat(status(x).comparison().latest().orElseThrow().differences())
+                .containsOnlyKeys(new KeyName(BUCKET, tea.key()));
+        assertHasNoMarker(x);
+    }
+}
