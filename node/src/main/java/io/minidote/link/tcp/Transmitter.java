@@ -54,8 +54,12 @@ final class Transmitter implements AutoCloseable {
     private static final int PREFIX = 4;
 
     /// The buffer of a socket takes this number of bytes without blocking, even if the peer is
-    /// gone. Linux has more than twice as much, with its overhead.
-    private static final int SURELY_BUFFERED = 16 << 10;
+    /// gone. Linux gives a connection at least 45 KiB, of which its overhead takes a part.
+    private static final int SURELY_BUFFERED = 24 << 10;
+
+    /// The longest message of [#writeIfIdle]. It asks for a receipt when only that much room is
+    /// left.
+    private static final int LONGEST_PROMPT = 8 << 10;
 
     /// Messages that follow each other more closely are cheaper in a common frame.
     private static final long IDLE_NANOS = 50_000;
@@ -183,7 +187,7 @@ final class Transmitter implements AutoCloseable {
     ///
     /// @return false if the message has to be queued
     boolean writeIfIdle(Bytes message) {
-        if (message.length() > SURELY_BUFFERED / 2
+        if (message.length() > LONGEST_PROMPT
                 || writing.isHeldByCurrentThread()
                 || !writing.tryLock()) {
             return false;
@@ -192,7 +196,7 @@ final class Transmitter implements AutoCloseable {
             if (!isIdle()) {
                 return false;
             }
-            if (window.unpinged() >= SURELY_BUFFERED / 2) {
+            if (window.unpinged() >= SURELY_BUFFERED - LONGEST_PROMPT) {
                 isReceiptDemanded = true; // the queued message wakes the owner
                 return false;
             }

@@ -10,6 +10,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Prepares the cut of a link for a test: both sides take their sessions off it, so that no client
 /// loses its connection. Runs on the thread of the election.
+///
+/// The farewell is said twice. A third member may have sent a session through this node before it
+/// heard of the first, and only the peer knows when that session has left.
 final class Farewells {
 
     /// The time for other members to take back the sessions that pass through these two. It follows
@@ -23,7 +26,8 @@ final class Farewells {
         final String peer;
         final CompletableFuture<Boolean> parted;
         final long began = System.nanoTime();
-        boolean isAnswered;
+        int said = 1;
+        int answers;
         long graceEnds;
 
         Cut(String peer, CompletableFuture<Boolean> parted) {
@@ -32,7 +36,7 @@ final class Farewells {
         }
 
         void answered(long now) {
-            isAnswered = true;
+            answers = said;
             graceEnds = now + GRACE_NANOS + (now - began);
         }
     }
@@ -73,8 +77,11 @@ final class Farewells {
                                         && node.send(
                                                 each.getKey(), new NearMessage.Farewell(true)));
         for (var cut : cuts) {
-            if (cut.isAnswered && isUnused(cut.peer) && now - cut.graceEnds >= 0) {
+            if (cut.answers == 2 && isUnused(cut.peer)) {
                 cut.parted.complete(true);
+            } else if (cut.said == 1 && cut.answers == 1 && now - cut.graceEnds >= 0) {
+                cut.said = 2;
+                var _ = node.send(cut.peer, new NearMessage.Farewell(false));
             }
         }
         cuts.removeIf(cut -> cut.parted.isDone());

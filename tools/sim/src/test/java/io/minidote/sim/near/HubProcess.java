@@ -267,7 +267,13 @@ final class HubProcess implements NearSteps.Host {
         when(
                 () -> answered.contains(peer),
                 CUT_MICROS,
-                () -> later(50 * MS + world.micros() - began, () -> cutWhenUnused(peer)));
+                () -> later(50 * MS + world.micros() - began, () -> repeatFarewell(peer)));
+    }
+
+    private void repeatFarewell(String peer) {
+        answered.remove(peer);
+        send(peer, new NearMessage.Farewell(false));
+        when(() -> answered.contains(peer), CUT_MICROS, () -> cutWhenUnused(peer));
     }
 
     private void cutWhenUnused(String peer) {

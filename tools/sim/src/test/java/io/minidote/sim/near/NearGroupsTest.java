@@ -48,6 +48,7 @@ class NearGroupsTest {
     void seedsThatOnceFailedHold() {
         var ofThatTime = List.copyOf(EnumSet.range(Scenario.KILL, Scenario.OVERLAPPING_FAULTS));
         assertHolds(LongStream.of(100_075, 100_123, 100_401, 101_323), ofThatTime);
+        assertHolds(LongStream.of(730_658), List.of(Scenario.values()));
     }
 
     @Test
