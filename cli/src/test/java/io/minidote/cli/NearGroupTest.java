@@ -53,16 +53,16 @@ class NearGroupTest {
         }
     }
 
+    /// Their conversations leave typed objects behind, which an export would refuse.
     @Nested
+    @Order(Integer.MAX_VALUE)
     class HandOvers extends NearHandOvers {
         HandOvers() {
             super(hubs);
         }
     }
 
-    /// They leave users behind, which the conversation on users would show.
     @Nested
-    @Order(Integer.MAX_VALUE)
     class Applications extends NearApplications {
         Applications() {
             super(hubs);

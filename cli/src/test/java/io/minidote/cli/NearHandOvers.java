@@ -38,6 +38,7 @@ abstract class NearHandOvers {
         one = hubs.client(FOLLOWER);
         other = hubs.client(FOLLOWER);
         other.check("FLUSHALL", "+OK");
+        assertThat(other.ask("ACL DELUSER shop")).startsWith(":"); // of an earlier conversation
     }
 
     /// The conversations that show nothing that differs between nodes, such as clocks.
@@ -49,6 +50,7 @@ abstract class NearHandOvers {
                 "functions",
                 "hashes",
                 "hyperloglogs",
+                "interactive",
                 "json",
                 "keys",
                 "lifetimes",
@@ -62,7 +64,8 @@ abstract class NearHandOvers {
                 "sorting",
                 "strings",
                 "transactions",
-                "users"
+                "users",
+                "watch"
             })
     void commandsAreAnsweredAsByALoneNode(String name) throws Exception {
         var lines = Files.readAllLines(CONVERSATIONS.resolve(name + ".txt"));
