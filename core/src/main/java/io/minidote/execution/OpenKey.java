@@ -76,7 +76,8 @@ public final class OpenKey {
     /// Whether the request removes only some of its expired content, so that the life must stay.
     boolean lifeStays;
 
-    /// Whether it is strong, and the request adds to it without the group: see [StrongWrites].
+    /// Whether its expired content stays for others to remove. That holds if the request adds to a
+    /// strong key without the group ([StrongWrites]), or if the replica only hands over rights.
     boolean isSpared;
 
     /// Whether the request creates or assigns its value, and has to mark that: see [NewValues].

@@ -6,6 +6,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
@@ -324,7 +325,9 @@ public final class TransactionBuilder implements Writing {
             return replaced;
         }
         var open = keys.open(key.bucket(), key.key());
-        if (resetsMuch(open, key.type(), operation)) {
+        if (operation instanceof BoundedCounter.Operation.HandOver) {
+            open.isSpared = true;
+        } else if (resetsMuch(open, key.type(), operation)) {
             separate(); // a repetition might find less memory
             var instead = new LargeResets(this, open).replace(key.type(), operation);
             if (instead != null) {

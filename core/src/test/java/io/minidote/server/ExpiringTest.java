@@ -99,6 +99,23 @@ class ExpiringTest extends ExpiringScenario {
     }
 
     @Test
+    void aTransferOfRightsLeavesExpiredContentThatMayReturn() {
+        var grant = new Change<>(RIGHTS, new BoundedCounter.Operation.Increment(4));
+        a.update(grant, add("x"), expireIn(1_000));
+        pass(500);
+        cluster.isolate("b");
+        b.update(expireIn(100_000));
+        pass(2_000);
+        c.update(new Change<>(RIGHTS, new BoundedCounter.Operation.Decrement(1)));
+        pass(500);
+        assertThat(c.view.read(RIGHTS).spendable(c.id)).isPositive();
+        join();
+        everybodySees(SET, "[x]");
+        pass(100_000);
+        everybodySees(SET, "[]");
+    }
+
+    @Test
     void noMoreIsPublishedForWhatDoesNotExpire() {
         a.update(add("x"));
         cluster.settle();
