@@ -240,16 +240,19 @@ public final class Victims {
 
     private void sampleBucket(
             Bytes bucket, KeyMap<Slot> keys, long count, boolean isRetry, List<Candidate> found) {
+        // A deleted key keeps its place until a garbage collection. In a small bucket it is cheap
+        // to leave it out, and equal runs of the simulator then evict the same keys.
+        var readsAll = isRetry || keys.size() <= SAMPLE;
         var until = found.size() + count;
         long from = cursors.computeIfAbsent(bucket, _ -> draw());
         for (var lap = 0; lap < 2 && found.size() < until; lap++) {
             keys.walkPlaces(
                     lap == 0 ? from : 0,
                     place -> {
-                        var candidate = candidate(bucket, place, draw());
+                        var worth = eviction.worth(UseTable.hash(bucket, place));
                         // An evicted key keeps its place for a moment, but has no worth.
-                        if (candidate.worth() > 0 && !isRetry || keys.isUsed(place)) {
-                            found.add(candidate);
+                        if (worth > 0 && !readsAll || keys.isUsed(place)) {
+                            found.add(new Candidate(bucket, place, worth, draw()));
                         }
                         return found.size() < until;
                     });
