@@ -16,6 +16,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -129,7 +130,8 @@ public final class NewValues {
         if (state.expiryIndex().isEmpty() || !isLate && !hasMark(tagged.payload())) {
             return List.of(); // nearly always
         }
-        var time = tagged.time().compareTo(now) < 0 ? tagged.time() : now;
+        var made = ReissuedDots.originalTime(tagged);
+        var time = made.compareTo(now) < 0 ? made : now;
         if (!state.expiryIndex().hasEnded(time)) {
             return List.of(); // a busy cluster is often late, and need not read each key twice
         }
@@ -162,14 +164,15 @@ public final class NewValues {
             var at = Location.of(effects.get(i).key());
             var slot = state.slot(at);
             var by = tagged.first().replica();
+            var made = ReissuedDots.originalTime(tagged);
             var conflicts =
                     new ReplacementConflicts(
                             at, slot, state.lostWrites(), ReplacementConflicts.Listener.NONE);
             if (slot.size() > (slot.has(JsonDocument.TYPE) ? 1 : 0)
                     && mayChange.test(at)
                     && (isRecorded
-                            ? conflicts.losesLife(tagged.seen()::contains, by, tagged.time())
-                            : conflicts.givesWay(tagged.seen()::contains, by, tagged.time()))) {
+                            ? conflicts.losesLife(tagged.seen()::contains, by, made)
+                            : conflicts.givesWay(tagged.seen()::contains, by, made))) {
                 beaten = beaten.isEmpty() ? new ArrayList<>(1) : beaten;
                 beaten.add(new Loser(at, isRecorded));
             }

@@ -2,6 +2,7 @@ package io.minidote.transaction;
 
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.RecursiveResetMap;
@@ -56,6 +57,13 @@ public final class ReissuedDots {
         return update.payload() instanceof Transaction.Reissued(var of, var upTo, _, _, _)
                 ? new Dot(of, upTo)
                 : update.last();
+    }
+
+    /// The time of the update that this one repeats, or its own if it repeats none.
+    public static HybridTime originalTime(Tagged<Transaction> update) {
+        return update.payload() instanceof Transaction.Reissued reissued
+                ? reissued.time()
+                : update.time();
     }
 
     /// Takes the next transaction from the log of a successor.

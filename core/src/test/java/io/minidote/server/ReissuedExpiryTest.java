@@ -11,6 +11,7 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.transaction.Sections;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// node returns, and the reissues take longer than the members wait before they remove a key.
 class ReissuedExpiryTest {
 
-    private final Cluster cluster = Cluster.running("a", "c");
+    private final Cluster cluster = Cluster.marking("a", "c");
     private final Cluster.Machine old = cluster.machine("c");
 
     @Test
@@ -51,6 +52,24 @@ class ReissuedExpiryTest {
         pass(1);
         assertThat(cluster.machine("a").view.read(SET).value())
                 .containsExactly(Bytes.of("first"), Bytes.of("second"));
+    }
+
+    /// The value is new, but older than the end of the life that it meets.
+    @Test
+    void aLateReissueTakesThePlaceOfNoExpiredContent() {
+        cluster.isolate("c");
+        var string = new Key<>(BUCKET, SET.key(), StringValue.TYPE);
+        old.update(new Change<>(string, new StringValue.Operation.Assign(Bytes.of("first"))));
+        old.update(expireIn(3_600_000));
+        var updates = comeBack();
+        cluster.isolate("c");
+        cluster.machine("a").update(add("other"), expireIn(1_000));
+        pass(5);
+        var _ = new Successor(cluster.machine("c")).reissueAll(updates);
+        cluster.heal("c");
+        pass(5);
+
+        assertThat(cluster.machine("a").view.read(SET).value()).containsExactly(Bytes.of("other"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
@@ -197,7 +196,7 @@ final class ReissueHandler {
                 new Transaction.Reissued(
                         original.replica(),
                         original.counter(),
-                        time(update),
+                        ReissuedDots.originalTime(update),
                         draft.effects(),
                         isAnswered(update) ? Optional.empty() : update.payload().once());
         var refusal =
@@ -240,7 +239,7 @@ final class ReissueHandler {
                 unsent.archived(),
                 dots,
                 keys,
-                new Stamp(first, first, before(first), time(update)),
+                new Stamp(first, first, before(first), ReissuedDots.originalTime(update)),
                 time.expiry(),
                 effect ->
                         data.membership().isEdge(self)
@@ -351,11 +350,5 @@ final class ReissueHandler {
         var notes = new TreeMap<>(draft.notes());
         notes.keySet().removeIf(unsent::isNoted);
         return notes.isEmpty() ? Optional.empty() : Optional.of(new Remark(unsent, notes, false));
-    }
-
-    private static HybridTime time(Tagged<Transaction> update) {
-        return update.payload() instanceof Transaction.Reissued(_, _, var time, _, _)
-                ? time
-                : update.time();
     }
 }
