@@ -26,6 +26,7 @@ enum Feature {
     QUEUES(40, Count.TAKEN),
     STREAMS(30, "nothing unread"),
     WATCHES(50, Count.HEARD),
+    WATCHED_KEYS(15, Count.WATCHED_KEY_CHANGED),
     CHANGE_FEED(30, "a copy ends equal"),
     EARLIER_VIEWS(25, Count.VIEW_REVISITED),
     BOUNDED_COUNTERS(40, Count.SOLD),

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -11,10 +12,12 @@ import io.minidote.replica.Action;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
+import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.time.DriftingClock;
 import io.minidote.sim.workload.Decision;
 import io.minidote.storage.Disk;
+import io.minidote.strong.GroupEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -82,8 +85,8 @@ final class NodeGroup implements Group.Host {
     }
 
     void perform(Action.ToGroup action) throws IOException {
-        if (action instanceof Action.Propose(_, var entry)) {
-            status.ifPresent(it -> run.groups.reliedOn(it, last(entry)));
+        if (action instanceof Action.Propose(var group, var entry)) {
+            status.ifPresent(it -> proposed(it, group, entry));
         } else if (action instanceof Action.ReleaseEntries(_, var upTo)) {
             status.ifPresent(it -> run.groups.reliedOn(it, upTo));
         }
@@ -104,6 +107,13 @@ final class NodeGroup implements Group.Host {
             case Action.Relayed _ -> {} // a late log sends no messages
             case Action.ReleaseEntries(var group, var upTo) ->
                     Optional.ofNullable(logs.get(group)).ifPresent(log -> log.release(upTo));
+        }
+    }
+
+    private void proposed(GroupStatus known, ReplicaId group, Bytes bytes) {
+        run.groups.reliedOn(known, last(bytes));
+        if (GroupEntry.read(group, bytes) instanceof Decoded.Value<GroupEntry>(var entry)) {
+            run.tell(new Event.Proposed(node.self(), entry.after(), List.copyOf(known.voters())));
         }
     }
 

@@ -274,6 +274,9 @@ public final class Simulation {
         if (run.setup.hasScopes()) {
             shopClient.start();
         }
+        if (run.has(Feature.WATCHED_KEYS)) {
+            new WatchClient(nodes, run, Feature.WATCHED_KEYS.chance(options.seed())).watch();
+        }
         if (run.has(Feature.MOVE_HOLD)) {
             moveOperator.act();
         }

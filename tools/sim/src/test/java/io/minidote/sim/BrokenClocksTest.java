@@ -46,6 +46,24 @@ class BrokenClocksTest {
                                 }));
     }
 
+    /// One replica lives two minutes in the past, so it follows no timestamp of the others.
+    @Test
+    void aTimestampIsEarlierThanItsPast() {
+        checker("later than its past")
+                .withOnly(Feature.MANY_SESSIONS)
+                .within(10)
+                .notices((self, settings, saved) ->
+                        new Broken(Subject.real(self, settings, saved)) {
+                            @Override
+                            Input input(Input input) {
+                                return input instanceof Input.Tick(var now, var clock)
+                                                && self.name().equals("b")
+                                        ? new Input.Tick(now, clock.minusSeconds(120))
+                                        : input;
+                            }
+                        });
+    }
+
     @Test
     void theTimeNeverGoesBack() {
         checker("wrong clocks end soon")

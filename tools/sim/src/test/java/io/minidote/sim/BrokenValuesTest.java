@@ -274,6 +274,33 @@ class BrokenValuesTest {
                                 }));
     }
 
+    @Test
+    void aTransactionTakesItsWatchedKeysForUnchanged() {
+        checker("watched keys stay")
+                .withOnly(Feature.WATCHED_KEYS)
+                .within(10)
+                .notices(
+                        DrawnFeaturesTest.changing(intent ->
+                                through(
+                                        intent,
+                                        writing ->
+                                                (_, method, arguments) ->
+                                                        method.getName().equals("conditions")
+                                                                ? untouched(writing.conditions())
+                                                                : method.invoke(
+                                                                        writing, arguments))));
+    }
+
+    private static Object untouched(Writing.Conditions real) {
+        return Proxy.newProxyInstance(
+                Writing.class.getClassLoader(),
+                new Class<?>[] {Writing.Conditions.class},
+                (_, method, arguments) ->
+                        method.getName().equals("touched")
+                                ? false
+                                : method.invoke(real, arguments));
+    }
+
     /// A removal of the last content drops the life, too.
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {

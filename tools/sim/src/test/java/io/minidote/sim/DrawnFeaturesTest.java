@@ -98,7 +98,7 @@ class DrawnFeaturesTest {
                                 })));
     }
 
-    private static Subject.Maker changing(UnaryOperator<Intent> change) {
+    static Subject.Maker changing(UnaryOperator<Intent> change) {
         return breaking(real ->
                 new Broken(real) {
                     @Override

@@ -248,7 +248,7 @@ public sealed interface Event {
     /// A transaction that watched the counter of marks has been committed.
     ///
     /// @param opened the counter in its view
-    /// @param asked the counter at its replica when the commit was sent
+    /// @param asked the counter at its replica when the commit was sent, or has run
     record WatchPassed(ReplicaId at, long opened, long asked) implements Event {}
 
     record Asked(ReplicaId at, Request request) implements Event {}
@@ -414,6 +414,15 @@ public sealed interface Event {
             VectorClock session,
             View published)
             implements Event {}
+
+    /// A leader proposes an entry of the group.
+    ///
+    /// @param after the events that the entry depends on
+    record Proposed(ReplicaId at, VectorClock after, List<ReplicaId> voters) implements Event {
+        public Proposed {
+            voters = List.copyOf(voters);
+        }
+    }
 
     /// Elements of a strong key must never expire.
     ///

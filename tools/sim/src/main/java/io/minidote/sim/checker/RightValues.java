@@ -54,16 +54,19 @@ final class RightValues extends Checker {
             case Event.ClockChanged() -> model.removals().clockJumped();
             case Event.OnlyWrongClock(var node) -> model.removals().onlyWrongClock(node);
             case Event.ClockHoursWrong _ -> model.removals().onlyWrongClock("");
-            case Event.Stepped stepped ->
-                    model.removals()
-                            .rightTime(
-                                    DriftingClock.BEGINNING.toEpochMilli()
-                                            + stepped.micros() / 1_000);
+            case Event.Stepped stepped -> {
+                model.stepped(stepped.at());
+                model.removals()
+                        .rightTime(
+                                DriftingClock.BEGINNING.toEpochMilli() + stepped.micros() / 1_000);
+            }
             case Event.Sent(var at, var envelope) -> {
                 if (envelope.message() instanceof PeerMessage.Delivered report) {
                     model.removals().told(at, report.time());
                 } else if (envelope.message() instanceof PeerMessage.Report report) {
                     model.removals().told(at, report.time());
+                } else if (envelope.message() instanceof PeerMessage.Contacts contacts) {
+                    model.removals().toldInContacts(at, contacts.time().max(contacts.reached()));
                 }
             }
             default -> {}

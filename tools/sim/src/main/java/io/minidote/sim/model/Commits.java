@@ -68,6 +68,9 @@ final class Commits {
     /// The numbers of the commits in the data of each replica.
     private final Map<ReplicaId, BitSet> held = new HashMap<>(); // never iterated
 
+    /// The same for its data before each start or merge.
+    private final Map<ReplicaId, BitSet> heldEarlier = new HashMap<>(); // never iterated
+
     private long appends;
 
     /// Notes that a replica logs a frame. A group has no data: its entries count at its members.
@@ -116,6 +119,7 @@ final class Commits {
             }
         });
         var data = held(at);
+        heldEarlier.computeIfAbsent(at, _ -> new BitSet()).or(data);
         data.clear();
         last.forEach(commit -> data.or(commit.delivered));
         return last;
@@ -133,6 +137,13 @@ final class Commits {
     /// The numbers of the commits in the data of a replica.
     BitSet held(ReplicaId at) {
         return held.computeIfAbsent(at, _ -> new BitSet());
+    }
+
+    /// The same with those that a crash or a rollback has taken from it.
+    BitSet everHeld(ReplicaId at) {
+        var ever = (BitSet) held(at).clone();
+        ever.or(heldEarlier.getOrDefault(at, ever));
+        return ever;
     }
 
     /// A reissue names the last counter and the time of its original. The updates of a copy get

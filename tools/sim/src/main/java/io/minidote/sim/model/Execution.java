@@ -47,6 +47,12 @@ public record Execution(
         Location location() {
             return Location.of(key);
         }
+
+        /// Whether it is about the time to live of a key or a field.
+        private boolean changesLife() {
+            var ofField = Fields.changeIn(operation);
+            return (ofField == null ? key.type() : ofField.field().type()) == Expiry.TYPE;
+        }
     }
 
     /// Whether a transaction at its dot can be its own. The replica may have refused it afterwards,
@@ -59,7 +65,7 @@ public record Execution(
         }
         var last = new LinkedHashMap<Location, Step>();
         steps.stream()
-                .filter(step -> step.key.type() != Expiry.TYPE)
+                .filter(step -> !step.changesLife())
                 .forEach(step -> last.put(step.location(), step));
         return !logged.stream().allMatch(Removals::needsNoClient)
                 || last.values().stream().allMatch(step -> isLogged(step, logged));

@@ -59,6 +59,9 @@ public final class Model {
     private final Map<Dot, List<Attempt>> byDot = new HashMap<>();
     private final Map<Long, List<Attempt>> byRequest = new HashMap<>(); // never iterated
 
+    /// The first dots of the runs in the current step of each replica.
+    private final Map<ReplicaId, List<Dot>> ranInStep = new HashMap<>(); // never iterated
+
     /// The commits of the latest view of each replica.
     private final Map<ReplicaId, BitSet> compared = new HashMap<>(); // never iterated
 
@@ -73,6 +76,10 @@ public final class Model {
         var attempt = new Attempt(client, execution);
 
         byDot.computeIfAbsent(execution.first(), _ -> new ArrayList<>()).add(attempt);
+        if (!execution.isStrong()) {
+            var first = execution.first();
+            ranInStep.computeIfAbsent(first.replica(), _ -> new ArrayList<>()).add(first);
+        }
         request.ifPresent(it -> byRequest.computeIfAbsent(it, _ -> new ArrayList<>()).add(attempt));
     }
 
@@ -84,10 +91,18 @@ public final class Model {
     }
 
     public void started(ReplicaId at) {
-        byDot.forEach((dot, attempts) ->
-                attempts.removeIf(it -> dot.replica().equals(at) && !it.execution.isStrong()));
+        stepped(at);
         removals.started(at);
         compared.remove(at);
+    }
+
+    /// A replica logs a request in the step in which it runs. It has refused the others, and may
+    /// use their dots for anything.
+    public void stepped(ReplicaId at) {
+        var dots = ranInStep.remove(at);
+        if (dots != null) {
+            dots.forEach(byDot::remove);
+        }
     }
 
     /// A replica logs a frame, its own or another's.

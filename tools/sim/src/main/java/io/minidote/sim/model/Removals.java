@@ -9,6 +9,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.StringValue;
+import io.minidote.state.StrongFact;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -34,6 +35,9 @@ public final class Removals {
     /// A replica has freed the content of a place, whose life had this end.
     private record Collected(Commit commit, Place place, long end) {}
 
+    /// A removal by a wrong clock, and the members that had data then.
+    private record Unconfirmed(Commit commit, List<ReplicaId> holders) {}
+
     /// The usual jumps of clocks are far smaller, and so is `clock.max-drift`.
     private static final long FAR_MILLIS = Duration.ofMinutes(10).toMillis();
 
@@ -51,6 +55,9 @@ public final class Removals {
     /// The latest time that each replica has reported. Its later updates must be later.
     private final Map<ReplicaId, HybridTime> told = new TreeMap<>();
 
+    /// The same for the reports of contacts, which only the rule for silent members uses.
+    private final Map<ReplicaId, HybridTime> contacted = new TreeMap<>();
+
     /// The replicas that may break that promise: their time may have gone back since.
     private final Set<ReplicaId> setBack = new HashSet<>();
 
@@ -63,7 +70,7 @@ public final class Removals {
     private long rightMillis;
 
     /// The commits that have removed content only by such a clock.
-    private final List<Commit> unconfirmed = new ArrayList<>();
+    private final List<Unconfirmed> unconfirmed = new ArrayList<>();
 
     Removals(Commits commits) {
         this.commits = commits;
@@ -83,6 +90,10 @@ public final class Removals {
 
     public void told(ReplicaId at, HybridTime time) {
         told.merge(at, time, HybridTime::max);
+    }
+
+    public void toldInContacts(ReplicaId at, HybridTime time) {
+        contacted.merge(at, time, HybridTime::max);
     }
 
     public void clockJumped() {
@@ -190,7 +201,39 @@ public final class Removals {
                 && !makesWay(removal)
                 && (collected.isEmpty() || !collected.getLast().equals(removal))) {
             collected.add(removal);
+            admitted.keySet().forEach(member -> requireReport(removal, member));
             extensions.getOrDefault(ending, List.of()).forEach(each -> compare(removal, each));
+        }
+    }
+
+    /// A member that has the content could extend its life, until it has reported a time after the
+    /// end that it knows. Few members do so, and [#compare] alone would rarely notice.
+    private void requireReport(Collected removal, ReplicaId member) {
+        var commit = removal.commit;
+        var by = commit.first.replica();
+        // Only the group extends the life of a strong key.
+        if (member.equals(by)
+                || by.name().equals(StrongFact.GROUP_NAME)
+                || !isMember(member, commit)) {
+            return;
+        }
+        var known = commit.before();
+        known.and(commits.everHeld(member));
+        var reader = new Reader(known, Reader.BEFORE_ALL);
+        var end = Math.max(removal.end, reader.end(removal.place));
+        var reported =
+                told.getOrDefault(member, HybridTime.ZERO)
+                        .max(contacted.getOrDefault(member, HybridTime.ZERO));
+        if (reported.millis() < end && isSameContent(removal, known)) {
+            throw new Mismatch(
+                    "%s removes %s, but %s has it with %s, and has reported only the time %d%n%s",
+                    commit,
+                    removal.place,
+                    member,
+                    Lives.text(end),
+                    reported.millis(),
+                    new Reader(commit.before(), Reader.BEFORE_ALL)
+                            .describe(removal.place, Expiry.TYPE));
         }
     }
 
@@ -214,7 +257,12 @@ public final class Removals {
                 && new Reader(commit.before(), Reader.BEFORE_ALL)
                         .hasContent(place, Expected::mustExist)
                 && commit.tooEarly.add(place)) {
-            unconfirmed.add(commit);
+            var holders =
+                    admitted.keySet().stream()
+                            .filter(it ->
+                                    !it.equals(commit.first.replica()) && isMember(it, commit))
+                            .filter(it -> !commits.held(it).isEmpty());
+            unconfirmed.add(new Unconfirmed(commit, holders.toList()));
         }
     }
 
@@ -224,12 +272,11 @@ public final class Removals {
                 .anyMatch(hub -> !hub.equals(commit.first.replica()) && isMember(hub, commit));
     }
 
-    /// No other member may show such a removal. A new replica has no content to lose.
+    /// No other member may show such a removal. A replica without data has no content to lose.
     void judgeView(ReplicaId at, BitSet covered) {
-        for (var commit : unconfirmed) {
-            if (covered.get(commit.number)
-                    && !at.equals(commit.first.replica())
-                    && isMember(at, commit)) {
+        for (var each : unconfirmed) {
+            var commit = each.commit;
+            if (covered.get(commit.number) && each.holders.contains(at)) {
                 throw new Mismatch(
                         "%s shows %s, which removes %s by a clock that no majority has confirmed",
                         at, commit, commit.tooEarly);
@@ -257,7 +304,7 @@ public final class Removals {
             return;
         }
         var extended = new Reader(extension.past, Reader.BEFORE_ALL);
-        if (extended.end(removal.place) > removal.end && isSameContent(removal, extension)) {
+        if (extended.end(removal.place) > removal.end && isSameContent(removal, extension.past)) {
             throw new Mismatch(
                     "%s removes %s, which expired at %d, but lacks the extension %s%n%s",
                     commit,
@@ -268,13 +315,13 @@ public final class Removals {
         }
     }
 
-    /// Whether the place has had content ever since the two last had the same. A silent member that
-    /// writes the same name by itself means other content.
-    private boolean isSameContent(Collected removal, Commit extension) {
+    /// Whether the place has had content ever since the `other` commits last had the same. A silent
+    /// member that writes the same name by itself means other content.
+    private boolean isSameContent(Collected removal, BitSet other) {
         var common = removal.commit.before();
-        common.and(extension.past);
+        common.and(other);
         var since = removal.commit.before();
-        since.andNot(extension.past);
+        since.andNot(other);
         since.and(removal.place.commits);
         return Stream.concat(Stream.of(common), since.stream().mapToObj(it -> commits.get(it).past))
                 .allMatch(some ->

@@ -119,6 +119,7 @@ public enum Count {
     ANNOUNCED,
     HEARD,
     HEARD_OF_A_GAP,
+    WATCHED_KEY_CHANGED,
     EXPIRIES_REPORTED_LATER,
     ABORTED,
     REFUSED,
