@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "grant",
         description = {
-            "Lets an edge join, and sets its scope: the keys and channels that its clients can use."
+            "Lets an edge join, and sets its scope: the keys, channels and users that it gets."
                     + " Run it at a hub.",
             "",
             "  set NAME      replaces the whole grant; each option may be repeated",

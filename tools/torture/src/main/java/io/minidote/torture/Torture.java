@@ -253,6 +253,9 @@ public final class Torture {
             if (options.near()) {
                 all.add(new NearLoad(site.arena(), recorder::now, numbers));
             }
+            if (!cast.edges().isEmpty()) {
+                all.add(new ForeignLoad(site.arena()));
+            }
             all.addAll(background);
             live(all, nemesis, recorder);
             report.add(usage);

@@ -12,6 +12,9 @@ import java.util.List;
 /// Checks that nodes without further writes reach the same updates and the same states.
 public final class Agreement {
 
+    /// A bucket outside the scope of the edges.
+    public static final String FOREIGN = "foreign";
+
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     /// A source of a node's digests.
@@ -89,7 +92,10 @@ public final class Agreement {
         var first = digests.getFirst();
         for (var digest : digests) {
             var isEdge = edges.contains(digest.node());
-            if (!comparable(digest, isEdge).equals(comparable(first, isEdge))) {
+            var expected =
+                    comparable(first, isEdge).stream()
+                            .filter(line -> !isEdge || !line.startsWith("bucket " + FOREIGN + " "));
+            if (!comparable(digest, isEdge).equals(expected.toList())) {
                 findings.add(
                         "%s holds %s and %s holds %s, at the same clock"
                                 .formatted(
@@ -108,7 +114,9 @@ public final class Agreement {
                         List.of()),
                 new Verdict(
                         "P4 converge",
-                        "all nodes have equal digests of each bucket",
+                        edges.isEmpty()
+                                ? "all nodes have equal digests of each bucket"
+                                : "all nodes have equal digests of each bucket in their scope, and edges no other",
                         (long) first.buckets().size() * digests.size(),
                         findings));
     }
