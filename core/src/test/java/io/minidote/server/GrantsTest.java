@@ -8,6 +8,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Role;
+import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -34,6 +35,7 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// Edges with grants. The edge x has joined before any grant, with all data.
@@ -228,6 +230,23 @@ class GrantsTest extends EdgeScenario {
                 .singleElement()
                 .asString()
                 .contains("changes 't:1' in '0', outside its scope (write s:*", "minidote expel s");
+    }
+
+    @Test
+    void edgeReportsForNoForeignMember() {
+        var s = shop();
+        goOffline(x);
+        assign(a, "t:1", "x lacks this");
+        var clock = a.view.clock();
+        var forged = new TreeMap<ReplicaId, Stability.Report>();
+        for (var member : List.of(x.id, s.id)) {
+            forged.put(member, new Stability.Report(clock, clock, a.view.time()));
+        }
+        var message = new PeerMessage.Relayed(forged);
+        a.step(new Input.Received(new Envelope(s.id, members(a).cluster(), message)));
+        pass(3_000);
+
+        assertThat(status(a).stable().covers(clock)).isFalse();
     }
 
     /// Each byte of a message with an own write takes the values that lead to a foreign key or

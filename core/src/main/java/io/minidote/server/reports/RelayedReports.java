@@ -170,11 +170,14 @@ final class RelayedReports {
         count(from, relayed.reports());
     }
 
-    /// Counts the reports that a peer has passed on.
+    /// Counts the reports that a peer has passed on. A hub believes an edge with a scope only about
+    /// its own site: a false report would let it drop metadata of foreign keys too early.
     void count(ReplicaId from, Map<ReplicaId, Stability.Report> reports) {
         var membership = data.membership();
+        var isConfined = peers.serves(from) && !membership.scope(from).isAll();
         reports.forEach((member, report) -> {
             if (membership.remains(from)
+                    && (!isConfined || membership.counts(from, member))
                     && membership.contains(member)
                     && !member.equals(self)
                     && report.clock().covers(report.floor())
