@@ -67,7 +67,8 @@ public interface ReplicaAccess {
 
     /// The scope of this node: all, unless it is an edge.
     default EdgeScope scope() {
-        return isEdge() ? view().membership().scope(replica()) : EdgeScope.ALL;
+        var membership = view().membership(); // empty while the node reads its data
+        return membership.hasEdges() ? membership.scope(replica()) : EdgeScope.ALL;
     }
 
     /// The waits for clients that change nodes.

@@ -36,7 +36,8 @@ record ForeignLoad(FaultTarget arena) implements Runnable {
     private void write(String hub) {
         var place = arena.nodes().place(hub);
         try (var connection = RespConnection.open(place.host(), place.redisPort(), PATIENCE)) {
-            connection.call("MINIDOTE.UPDATE", Agreement.FOREIGN, "counter_pn", hub, "increment", "1");
+            connection.call(
+                    "MINIDOTE.UPDATE", Agreement.FOREIGN, "counter_pn", hub, "increment", "1");
         } catch (IOException _) {
             // A fault has hit that hub.
         }
