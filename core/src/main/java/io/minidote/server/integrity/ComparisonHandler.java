@@ -151,6 +151,12 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
         if (data.membership().remaining().size() == 1) {
             return Optional.of("there is no other member to compare with");
         }
+        if (!peers.isEdge()
+                && data.membership().remaining().stream()
+                        .allMatch(it -> it.equals(self) || exchange.scopes().isScoped(it))) {
+            return Optional.of(
+                    "all other members are edges with a scope: run minidote verify at each of them");
+        }
         return Optional.empty();
     }
 

@@ -96,7 +96,9 @@ final class SimulatedNode {
         this.network = network;
         this.chance = chance;
         this.maker = maker;
-        var drift = chance.percent(50) ? 0 : chance.between(-20_000, 20_000);
+        // A hub that corrects its time greets its edges for seconds, which the bounds would count.
+        var isExact = run.is(Setup.Kind.ONLY_EDGES) && run.setup.hasScopes();
+        var drift = chance.percent(50) || isExact ? 0 : chance.between(-20_000, 20_000);
         if (drift != 0) {
             run.tally.add(Count.CLOCK_DRIFTED);
         }

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import static io.minidote.sim.BrokenReplicas.checker;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
@@ -53,6 +54,14 @@ class BrokenScopesTest {
     private static Bytes replaced(Bytes bytes, String text, String by) {
         return Bytes.owning(
                 new String(bytes.toArray(), ISO_8859_1).replace(text, by).getBytes(ISO_8859_1));
+    }
+
+    @Test
+    void realReplicasKeepAllPromises() {
+        for (var seed = Setup.SCOPES_FROM; seed < Setup.SCOPES_FROM + 3; seed++) {
+            var result = Simulation.run(SimulationOptions.of(seed));
+            assertThat(result.failure()).as(result::report).isEmpty();
+        }
     }
 
     @Test

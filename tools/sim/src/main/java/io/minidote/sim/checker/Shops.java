@@ -21,7 +21,7 @@ public final class Shops {
     /// The keys that all edges read.
     public static final String CATALOGUE = "catalogue";
 
-    static final List<String> OWNERS = List.of(FIRST, OTHER, HUBS);
+    public static final List<String> OWNERS = List.of(FIRST, OTHER, HUBS);
 
     private Shops() {}
 
@@ -31,7 +31,7 @@ public final class Shops {
     }
 
     /// Whether the data of a view is filtered.
-    static boolean isScoped(View view) {
+    public static boolean isScoped(View view) {
         return view.objects().get(HeldScope.KEY).exists();
     }
 }

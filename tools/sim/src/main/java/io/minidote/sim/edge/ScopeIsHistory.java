@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.edge;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
@@ -10,6 +10,9 @@ import io.minidote.limit.Limit;
 import io.minidote.membership.HeldScope;
 import io.minidote.membership.Upgrade;
 import io.minidote.scope.EdgeScope;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.Shops;
 import io.minidote.state.Digest;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;

@@ -1,5 +1,7 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.edge;
 
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

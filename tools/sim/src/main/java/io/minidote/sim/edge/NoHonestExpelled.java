@@ -1,6 +1,8 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.edge;
 
 import io.minidote.replica.Faults;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 
 /// The gate passes all that an honest edge sends.
 ///

@@ -1,10 +1,13 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.edge;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.minidote.base.Bytes;
 import io.minidote.codec.PeerCodec;
 import io.minidote.scope.EdgeScope;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.Shops;
 import java.util.HashMap;
 import java.util.Map;
 
