@@ -523,7 +523,18 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
     /// Each entry as a list: its id, then the names and values of its fields.
     @Override
     public List<List<Bytes>> value() {
-        return range(StreamId.ZERO, StreamId.GREATEST, Integer.MAX_VALUE).stream()
+        return slice(0, size());
+    }
+
+    /// The part of [#value()] with indexes from `from` up to `to`.
+    public List<List<Bytes>> slice(int from, int to) {
+        if (from == to) {
+            return List.of();
+        }
+        var first = idAt(from);
+        var before = Math.toIntExact(countBelow(first)); // several entries may have that id
+        return range(first, StreamId.GREATEST, to - before).stream()
+                .skip(from - before)
                 .map(entry -> {
                     var all = new ArrayList<Bytes>();
                     all.add(Bytes.of(entry.id().toString()));

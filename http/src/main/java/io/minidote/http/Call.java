@@ -107,6 +107,11 @@ record Call(
         return query.getOrDefault(name, List.of()).stream().map(Latin1::bytes).toList();
     }
 
+    /// The first of them; empty bytes if there is none.
+    Bytes firstBytes(String name) {
+        return bytes(name).stream().findFirst().orElse(Bytes.EMPTY);
+    }
+
     /// The value of an integer parameter.
     int number(String name, int byDefault, int least, int most) {
         var text = parameter(name);

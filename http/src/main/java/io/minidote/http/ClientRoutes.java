@@ -36,6 +36,7 @@ final class ClientRoutes {
                                 "Lists the clients of this node's Redis port, the oldest first.",
                                 this::clients)
                         .with(COUNT, "integer", "Maximum number of clients; 500 unless set.")
+.with("offset", "integer", "The number of clients to skip.")
                         .with(
                                 "contains",
                                 "string",
@@ -80,12 +81,16 @@ final class ClientRoutes {
         var all = door(call, "client|list").clients();
         var text = call.parameter("contains").orElse("");
         var body = Json.object().put("connected", all.size());
-        var clients = body.putArray("clients");
-        all.stream()
-                .filter(each ->
-                        each.remote().contains(text)
-                                || each.name.contains(text)
-                                || each.user.contains(text))
+        var matches =
+                all.stream()
+                        .filter(each ->
+                                each.remote().contains(text)
+                                        || each.name.contains(text)
+                                        || each.user.contains(text))
+                        .toList();
+        var clients = body.put("matches", matches.size()).putArray("clients");
+        matches.stream()
+                .skip(call.number("offset", 0, 0, Integer.MAX_VALUE))
                 .limit(count(call))
                 .forEach(each -> clients.add(json(each)));
         return Reply.json(body);

@@ -26,7 +26,7 @@ final class Dispatcher {
 
     /// Requests that browsers and monitoring repeat, and that are not about data.
     private static final Set<String> MONITORING =
-            Set.of("/v1/pulse", "/v1/status", "/v1/lost", "/metrics");
+            Set.of("/v1/pulse", RightsRoute.PATH, "/v1/status", "/v1/lost", "/metrics");
 
     private final RouteTable router;
     private final Guard guard;

@@ -40,7 +40,7 @@ final class Gate {
 
     /// The routes for a provisional login. The Redis door checks the login of `/v1/commands`.
     private static final List<String> ABOUT_START =
-            List.of("/v1/status", "/v1/pulse", "/metrics", "/v1/commands");
+            List.of("/v1/status", "/v1/pulse", RightsRoute.PATH, "/metrics", "/v1/commands");
 
     private static final String BASIC = "Basic ";
 
@@ -199,6 +199,18 @@ final class Gate {
         return user(call, view).filter(test).isPresent();
     }
 
+    /// @throws Problem if the user of the request is disabled or deleted
+    User activeUser(Call call) {
+        var user = user(call, replica.view());
+        return user.filter(User::isOn).orElseThrow(() -> inactive(user));
+    }
+
+    private static Problem inactive(Optional<User> user) {
+        return new Problem(
+                ProblemType.UNKNOWN_USER,
+                user.isEmpty() ? "the user was deleted" : "the user is disabled");
+    }
+
     /// The keys whose names the user sees in lists.
     Predicate<Bytes> readableKeys(Call call, View view) {
         return user(call, view).map(User::readableKeys).orElse(_ -> false);
@@ -224,13 +236,10 @@ final class Gate {
 
     private Optional<Problem> denial(Call call, UserData data, Access access) {
         var user = call.user().flatMap(identity -> identity.in(data));
-        if (user.isEmpty()) {
-            return Optional.of(new Problem(ProblemType.UNKNOWN_USER, "the user was deleted"));
+        if (user.filter(User::isOn).isEmpty()) {
+            return Optional.of(inactive(user));
         }
-        if (!user.get().isOn()) {
-            return Optional.of(new Problem(ProblemType.UNKNOWN_USER, "the user is disabled"));
-        }
-        return user.get()
+        return user.orElseThrow()
                 .denies(access)
                 .map(denied -> {
                     var reason = denied.reason().name().toLowerCase(Locale.ROOT);
@@ -239,12 +248,12 @@ final class Gate {
                                     reason,
                                     "toplevel",
                                     denied.object(),
-                                    user.get().name().text(),
+                                    user.orElseThrow().name().text(),
                                     "addr=" + call.address() + " name=HTTP");
                     return new Problem(
                                     ProblemType.DENIED,
                                     "user %s may not use the %s %s",
-                                    user.get().name(),
+                                    user.orElseThrow().name(),
                                     reason,
                                     Bytes.of(denied.object()))
                             .with(reason, denied.object());

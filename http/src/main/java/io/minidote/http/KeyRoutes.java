@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Lists buckets and keys, and shows all objects of a key.
@@ -31,6 +32,8 @@ final class KeyRoutes {
 
     /// Maximum number of keys that one request reads. A search continues by its cursor.
     private static final int LOOKED_AT = 100_000;
+
+    private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
 
     private static final int MOST = 1_000;
     private static final int USUAL = 100;
@@ -66,23 +69,19 @@ final class KeyRoutes {
                         .with("prefix", "string", "Only keys with this prefix.")
                         .with("contains", "string", "Only keys that contain this.")
                         .with("match", "string", "Only keys that match this pattern, as in SCAN.")
+.with("search", "string", "Only keys that contain this, or match it as a pattern.")
                         .with(
                                 "delimiter",
                                 "string",
                                 "Keys with this after `prefix` are counted in `groups`, by their"
                                         + " beginning."),
-                Route.get(
-                                "/v1/keys/{bucket}/{key}",
+                ElementChoice.offeredBy(Route.get("/v1/keys/{bucket}/{key}",
                                 "showKey",
                                 "KeyContent",
                                 Right.READ,
                                 "Shows the objects of all types at a key, with concurrent writes that are"
                                         + " hidden by newer ones.",
-                                this::show)
-                        .with(
-                                "elements",
-                                "integer",
-                                "Maximum number of elements of a set, list or map."),
+                                this::show)),
                 Route.get(
                         "/v1/types",
                         "listTypes",
@@ -117,8 +116,8 @@ final class KeyRoutes {
         var keys = body.putArray("keys");
         var name = call.variable(BUCKET);
         var bucket = view.bucket(name);
-        var from = first(call, "prefix").length();
-        var delimiter = Latin1.text(first(call, "delimiter"));
+        var from = call.firstBytes("prefix").length();
+        var delimiter = Latin1.text(call.firstBytes("delimiter"));
         var groups = new LinkedHashMap<Bytes, ObjectNode>();
         var place = place(call);
         var lookedAt = 0;
@@ -175,8 +174,8 @@ final class KeyRoutes {
 
     private static Predicate<Bytes> filter(Call call) {
         Predicate<Bytes> wanted = _ -> true;
-        var prefix = Latin1.text(first(call, "prefix"));
-        var contains = Latin1.text(first(call, "contains"));
+        var prefix = Latin1.text(call.firstBytes("prefix"));
+        var contains = Latin1.text(call.firstBytes("contains"));
         if (!prefix.isEmpty() || !contains.isEmpty()) {
             wanted =
                     key -> {
@@ -184,17 +183,20 @@ final class KeyRoutes {
                         return letters.startsWith(prefix) && letters.contains(contains);
                     };
         }
-        var pattern = first(call, "match");
+        var search = call.firstBytes("search");
+        if (search.length() > 0) {
+            var letters = Latin1.text(search);
+            var isPattern = search.length() <= Glob.LONGEST && WILDCARD.matcher(letters).find();
+            Predicate<Bytes> found = key -> Latin1.text(key).contains(letters);
+            wanted = wanted.and(isPattern ? found.or(Glob.exact(search)::matches) : found);
+        }
+        var pattern = call.firstBytes("match");
         if (pattern.length() > Glob.LONGEST) {
             throw Problem.malformed(
                     "the parameter match has %d bytes, but may have %d",
                     pattern.length(), Glob.LONGEST);
         }
         return pattern.length() == 0 ? wanted : wanted.and(Glob.exact(pattern)::matches);
-    }
-
-    private static Bytes first(Call call, String parameter) {
-        return call.bytes(parameter).stream().findFirst().orElse(Bytes.EMPTY);
     }
 
     private Reply show(Call call) {
@@ -204,7 +206,7 @@ final class KeyRoutes {
         var view = replica.view(call, Gate.READ, List.of(new KeyUse(key, true, false)));
         replica.gate().demandInScope(bucket, key);
         replica.access().eviction().used(bucket, key);
-        var most = call.number("elements", ValueJson.ALL, 0, ValueJson.ALL);
+        var choice = ElementChoice.of(call);
         var body = Json.object();
         body.set(BUCKET, Json.of(bucket));
         body.set(KEY, Json.of(key));
@@ -219,19 +221,19 @@ final class KeyRoutes {
         var showsHidden = replica.gate().allows(call, view, user -> user.denies(past).isEmpty());
         var objects = body.putArray("objects");
         for (var type : view.types(bucket, key)) {
-            objects.add(object(view, new Key<>(bucket, key, type), most, showsHidden));
+            objects.add(object(view, new Key<>(bucket, key, type), choice, showsHidden));
         }
         return Reply.json(body).at(view);
     }
 
     private static <S extends Crdt<S, O, E>, O, E> ObjectNode object(
-            View view, Key<S, O, E> key, int most, boolean showsHidden) {
+            View view, Key<S, O, E> key, ElementChoice choice, boolean showsHidden) {
         var state = view.read(key);
-        var object = ObjectName.json(key, state, most);
+        var object = choice.json(key, state);
         var hidden = state.beaten();
         if (showsHidden && !hidden.isEmpty()) {
             var list = object.putArray("hidden");
-            hidden.stream().limit(most).forEach(each -> describe(each, list.addObject()));
+            hidden.stream().limit(choice.most()).forEach(each -> describe(each, list.addObject()));
         }
         return object;
     }

@@ -5,7 +5,6 @@ import io.minidote.base.Excerpt;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -38,7 +37,7 @@ final class ObjectName {
                     what, Excerpt.of(node.toString()));
         }
         // A client may send back an object of a reply unchanged.
-        Json.demandOnly(node, what, BUCKET, TYPE, KEY, "do", "value", "size");
+        Json.demandOnly(node, what, BUCKET, TYPE, KEY, "do", "value", "size", "matches", "indexes");
         var bucket =
                 node.has(BUCKET)
                         ? Json.bytes(node.path(BUCKET), "the bucket of " + what)
@@ -68,15 +67,8 @@ final class ObjectName {
         return json;
     }
 
-    /// The object with its value.
-    ///
-    /// @param most the maximum number of elements. Unless it is [ValueJson#ALL], the size is added
-    static ObjectNode json(Key<?, ?, ?> key, Crdt<?, ?, ?> state, int most) {
-        var json = json(key);
-        json.set("value", ValueJson.of(key.type(), state, most));
-        if (most != ValueJson.ALL) {
-            json.put("size", Extent.elements(state));
-        }
-        return json;
+    /// The object with its whole value.
+    static ObjectNode json(Key<?, ?, ?> key, Crdt<?, ?, ?> state) {
+        return json(key).set("value", ValueJson.of(key.type(), state));
     }
 }

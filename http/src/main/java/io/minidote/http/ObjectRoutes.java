@@ -13,7 +13,6 @@ import tools.jackson.databind.JsonNode;
 final class ObjectRoutes {
 
     private static final String OBJECT = "/v1/objects/{bucket}/{type}/{key}";
-    static final String ELEMENTS = "elements";
 
     private final ReplicaRequests replica;
 
@@ -23,7 +22,7 @@ final class ObjectRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.get(
+ElementChoice.offeredBy(Route.get(
                                 OBJECT,
                                 "readObject",
                                 "Object",
@@ -33,12 +32,7 @@ final class ObjectRoutes {
                         .with(
                                 ReplicaRequests.AT,
                                 "string",
-                                "An earlier moment: a time, such as 2026-01-31T08:30:00Z, or a clock.")
-                        .with(
-                                ELEMENTS,
-                                "integer",
-                                "Maximum number of elements of a set, list or map; `size` is that of"
-                                        + " all."),
+                                "An earlier moment: a time, such as 2026-01-31T08:30:00Z, or a clock.")),
                 Route.post(
                         OBJECT,
                         "updateObject",
@@ -76,8 +70,7 @@ final class ObjectRoutes {
         var key = ObjectName.of(call);
         var view =
                 replica.viewOf(List.of(key), call, call.parameter(ReplicaRequests.AT).orElse(""));
-        var most = call.number(ELEMENTS, ValueJson.ALL, 0, ValueJson.ALL);
-        return Reply.json(ObjectName.json(key, view.read(key), most)).at(view);
+        return Reply.json(ElementChoice.of(call).json(key, view.read(key))).at(view);
     }
 
     private Reply readAll(Call call) {
@@ -85,14 +78,14 @@ final class ObjectRoutes {
         Json.demandOnly(json, "the body", "objects", ReplicaRequests.AT);
         var keys = keys(json, "objects");
         var moment = json.path(ReplicaRequests.AT).asString("");
-        return objects(replica.viewOf(keys, call, moment), keys, ValueJson.ALL);
+        return objects(replica.viewOf(keys, call, moment), keys, ElementChoice.ALL);
     }
 
     /// The values of several objects in one view.
-    static Reply objects(View view, List<Key<?, ?, ?>> keys, int most) {
+    static Reply objects(View view, List<Key<?, ?, ?>> keys, ElementChoice choice) {
         var reply = Json.object();
         var objects = reply.putArray("objects");
-        keys.forEach(key -> objects.add(ObjectName.json(key, view.read(key), most)));
+        keys.forEach(key -> objects.add(choice.json(key, view.read(key))));
         return Reply.json(reply).at(view);
     }
 

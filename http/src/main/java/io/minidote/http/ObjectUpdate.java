@@ -262,11 +262,11 @@ final class ObjectUpdate {
     private byte[] print(List<Crdt<?, ?, ?>> after) {
         if (form == Form.VALUE) {
             return Json.write(
-                    ValueJson.of(keys.getFirst().type(), after.getFirst(), ValueJson.ALL));
+                    ValueJson.of(keys.getFirst().type(), after.getFirst()));
         }
         var objects = Json.array();
         for (var i = 0; i < keys.size(); i++) {
-            objects.add(ObjectName.json(keys.get(i), after.get(i), ValueJson.ALL));
+            objects.add(ObjectName.json(keys.get(i), after.get(i)));
         }
         return Json.write(
                 form == Form.OBJECT ? objects.path(0) : Json.object().set("objects", objects));

@@ -152,6 +152,8 @@ final class OpenApi {
                         "As the data type has it. Integers beyond 2^53 are texts, so that no client"
                                 + " rounds them.");
         object.putObject("size").put(TYPE, "integer");
+        object.putObject("matches").put(TYPE, "integer");
+        object.putObject("indexes").put(TYPE, "array").putObject("items").put(TYPE, "integer");
 
         schemas.putObject("Document").put(DESCRIPTION, "Any JSON.");
         operations(schemas.putObject("Operations"));
@@ -230,7 +232,8 @@ final class OpenApi {
                         "LostWrites",
                         "Clients",
                         "SlowCommands",
-                        "Pulse")) {
+                        "Rights",
+"Pulse")) {
             schemas.putObject(free).put(TYPE, "object");
         }
         var problem =

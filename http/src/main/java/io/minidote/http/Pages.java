@@ -32,6 +32,7 @@ final class Pages {
                     script("login"),
                     script("nodes"),
                     script("key"),
+script("livekey"),
                     script("newkey"),
                     script("clients"),
                     script("commands"),
@@ -47,7 +48,14 @@ final class Pages {
                     script("documents"),
                     script("keyboard"),
                     script("search"),
-                    script("lost"));
+                    script("lost"),
+script("rights"),
+script("drafts"),
+script("paging"),
+script("members"),
+script("links"),
+script("map"),
+script("charts"));
 
     private static File script(String name) {
         return new File("/" + name + ".js", name + ".js", SCRIPT);

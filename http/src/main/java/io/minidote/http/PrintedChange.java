@@ -17,7 +17,7 @@ final class PrintedChange {
         private Printed(Key<?, ?, ?> object, Crdt<?, ?, ?> state) {
             this.object = object;
             this.state = state;
-            json = Json.write(ObjectName.json(object, state, ValueJson.ALL));
+            json = Json.write(ObjectName.json(object, state));
         }
     }
 

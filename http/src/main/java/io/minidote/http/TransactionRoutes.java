@@ -44,18 +44,13 @@ final class TransactionRoutes {
                         Right.READ,
                         "Begins a transaction that reads first and updates later. Its reads see the data as it was at its start.",
                         this::begin),
-                Route.post(
-                                ONE + "/read",
+                ElementChoice.offeredBy(Route.post(ONE + "/read",
                                 "readInTransaction",
                                 "Reading",
                                 "Objects",
                                 Right.READ,
                                 "Returns the values of objects at the moment of the transaction.",
-                                this::read)
-                        .with(
-                                ObjectRoutes.ELEMENTS,
-                                "integer",
-                                "Maximum number of elements of each object."),
+                                this::read)),
                 Route.post(
                         ONE + "/commit",
                         "commitTransaction",
@@ -119,7 +114,7 @@ final class TransactionRoutes {
             return ObjectRoutes.objects(
                     transaction.view(),
                     objects,
-                    call.number(ObjectRoutes.ELEMENTS, ValueJson.ALL, 0, ValueJson.ALL));
+                    ElementChoice.of(call));
         } catch (TakenBack _) {
             open.remove(id.text());
             throw notOpen(id);

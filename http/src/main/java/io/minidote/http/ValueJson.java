@@ -8,8 +8,10 @@ import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
 import java.math.BigInteger;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
 /// Converts values of data types to JSON.
@@ -25,19 +27,18 @@ final class ValueJson {
     private ValueJson() {}
 
     /// The value as JSON; null for a string that does not exist.
-    ///
-    /// @param most the maximum number of elements of a set, list or map
-    static JsonNode of(DataType<?, ?, ?> type, Crdt<?, ?, ?> state, int most) {
-        RequestMemory.takeForReply(Price.REPLY_OBJECT, 1, Extent.ofValue(state, most));
-        var value = state.value(most);
+    static JsonNode of(DataType<?, ?, ?> type, Crdt<?, ?, ?> state) {
+        RequestMemory.takeForReply(Price.REPLY_OBJECT, 1, Extent.ofValue(state));
+        var value = state.value();
         return value instanceof Bytes && !state.exists()
                 ? Json.MAPPER.getNodeFactory().nullNode()
                 : value instanceof Bytes text && type.hasJsonValues()
                         ? Json.raw(text)
-                        : of(value, most);
+                        : of(value, ALL);
     }
 
-    private static JsonNode of(Object value, int most) {
+    /// @param most the maximum number of elements of each object in a field of a map
+    static JsonNode of(Object value, int most) {
         var nodes = Json.MAPPER.getNodeFactory();
         return switch (value) {
             case Bytes bytes -> Json.forWriting(bytes);
@@ -51,7 +52,7 @@ final class ValueJson {
             case Map<?, ?> map -> of(map, most);
             case Collection<?> elements -> {
                 var array = Json.array();
-                elements.stream().limit(most).forEach(element -> array.add(of(element, most)));
+                elements.forEach(element -> array.add(of(element, most)));
                 yield array;
             }
             default ->
@@ -68,34 +69,44 @@ final class ValueJson {
 
     /// The fields of a map are sorted by name; the members of a sorted set, by score.
     private static JsonNode of(Map<?, ?> map, int most) {
-        RequestMemory.takeForReply(Price.REPLY_OBJECT, Math.min(most, map.size()), 0);
+        RequestMemory.takeForReply(Price.REPLY_OBJECT, map.size(), 0);
         return map instanceof SortedMap<?, ?> ? fields(map, most) : members(map, most);
     }
 
     /// Grouped by name and then by type, because a name may have objects of several types.
     private static JsonNode fields(Map<?, ?> map, int most) {
         var fields = Json.object();
-        map.entrySet().stream()
-                .limit(most)
-                .forEach(entry -> {
-                    if (entry.getKey() instanceof Field<?, ?, ?>(var key, var type)) {
-                        fields.withObjectProperty(name(key))
-                                .set(type.name(), of(entry.getValue(), most));
-                    }
-                });
+        map.forEach((field, value) -> {
+            if (field instanceof Field<?, ?, ?>(var key, var type)) {
+                fields.withObjectProperty(name(key)).set(type.name(), of(first(value, most), most));
+            }
+        });
         return fields;
+    }
+
+    private static Object first(Object value, int most) {
+        return switch (value) {
+            case Collection<?> all when all.size() > most -> all.stream().limit(most).toList();
+            case Map<?, ?> all when all.size() > most -> {
+                Map<Object, Object> some =
+                        all instanceof SortedMap<?, ?> ? new TreeMap<>() : new LinkedHashMap<>();
+                all.entrySet().stream()
+                        .limit(most)
+                        .forEach(each -> some.put(each.getKey(), each.getValue()));
+                yield some;
+            }
+            default -> value;
+        };
     }
 
     /// A list, because the members of a JSON object have no order.
     private static JsonNode members(Map<?, ?> map, int most) {
         var members = Json.array();
-        map.entrySet().stream()
-                .limit(most)
-                .forEach(entry -> {
-                    var member = members.addObject();
-                    member.set("member", of(entry.getKey(), most));
-                    member.set("score", of(entry.getValue(), most));
-                });
+        map.forEach((name, score) -> {
+            var member = members.addObject();
+            member.set("member", of(name, most));
+            member.set("score", of(score, most));
+        });
         return members;
     }
 

@@ -6,6 +6,7 @@ import io.minidote.search.Search;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -338,5 +339,128 @@ class ConsoleDataTest {
         browser.fill(".query [name=query]", "lamps");
         browser.click(".query .main");
         browser.awaitTexts(".query td", "item:1", "name <img src=x> lamp");
+
+        Search.open(web.node(0)).create("another", "first", "SCHEMA", "name", "TEXT");
+        List.of(2, 3, 4).forEach(i -> web.node(0).map("shop", "item:" + i).string("name").assign("lamp " + i));
+        browser.awaitTexts(".query option", "another/first", "shop/items");
+        browser.fill(".query [name=options]", "SORTBY name limit 1 2");
+        show("shop");
+        browser.press("7");
+        browser.click(".query .main");
+        browser.awaitTexts(".query td a", "item:2", "item:3");
+        browser.click(".query [data-key=Next]");
+        browser.awaitTexts(".query :is(.range, td a)", "4–4 of 4", "item:4");
+    }
+
+    private static void awaitValue(String selector, String value) {
+        browser.await("document.querySelector(`%s`)?.value".formatted(selector), value);
+    }
+
+    @Test
+    void draftsOutlastOtherViewsAndTheDeletionOfTheirKey() {
+        put("drafts/string/k", "{'assign': 'old'}");
+        show("drafts/k");
+        browser.fill(NOTATION, "hex");
+        browser.fill(AREA, "6e 65 77");
+        browser.click("#nav [href='#/commands']");
+        browser.fill("#command", "GET unsent");
+        browser.click("#nav [href^='#/data']");
+        awaitValue(AREA, "6e 65 77");
+
+        web.delete(0, "/v1/keys/drafts/k");
+        browser.awaitPart(".object [role=alert]", "was deleted");
+        put("drafts/set_aw/k", "{'add': 'a'}");
+        browser.awaitTexts(".chips li", "a×");
+        browser.click("[data-key=string] .main");
+        browser.awaitPart("#toast", "this key is now a set");
+        web.delete(0, "/v1/keys/drafts/k");
+        browser.awaitTexts(".chips li");
+        save();
+        assertThat(value("drafts/string/k").stringValue()).isEqualTo("new");
+        browser.awaitTexts(".object [role=alert]");
+
+        browser.click("#nav [href='#/commands']");
+        awaitValue("#command", "GET unsent");
+        browser.fill("#command", "");
+
+        var document = web.node(0).json("drafts", "document");
+        document.set("$", "{\"a\":{\"b\":1}}");
+        show("drafts/document");
+        browser.click(".tree ul ul .edit");
+        browser.fill(AREA, "2");
+        document.delete("$");
+        browser.awaitPart(".object [role=alert]", "was deleted");
+        awaitValue(AREA, "2");
+        browser.click(SAVE);
+        browser.awaitPart("#toast", "no longer exists");
+        browser.click("#discard");
+        browser.awaitTexts(".object");
+    }
+
+    @Test
+    void emptyFieldsWriteNothingUnasked() {
+        put("empty/stream/k", "{'append': ['a', 'b']}");
+        show("empty/k");
+        browser.click(SAVE);
+        browser.click(".object details button");
+        browser.awaitPart("#toast", "needs arguments");
+        browser.fill(".object [name=name]", "c");
+        browser.click(SAVE);
+        browser.awaitTexts("#question", "Store an empty value?");
+        browser.press("Enter");
+        browser.awaitTexts("#question");
+        assertThat(value("empty/stream/k")).hasSize(1);
+
+        browser.click(SAVE);
+        browser.click("dialog .danger");
+        browser.awaitTexts(".pairs > *", "a", "b", "c", "\"\"");
+    }
+
+    @Test
+    void largeCollectionsHavePagesAndAFilter() {
+        var elements = IntStream.range(0, 1_200).mapToObj("'e%04d'"::formatted).toList();
+        var first = ".object tbody tr:first-child td:not(.num)";
+        put("large/sequence/list", "{'insert': [0, %s]}".formatted(String.join(",", elements)));
+        show("large/list");
+        browser.click("[data-key=Next]");
+        browser.awaitTexts(first, "100", "e0100");
+        browser.click("[aria-label='Remove element 101']");
+        browser.awaitPart(".object tr:nth-child(2)", "101e0102");
+        browser.fill(".paging input", "e1150");
+        browser.awaitTexts(first, "1149", "e1150");
+        browser.click(".object td button");
+        browser.awaitTexts(".range", "0 of 1\u202f198 match");
+        browser.fill(AREA, "last");
+        browser.click(SAVE);
+        browser.awaitTexts(".object tbody tr:last-child td:not(.num)", "1198", "last");
+        put("large/sequence/list", "{'delete': [0, 1000]}");
+        browser.awaitTexts(".range", "101–199 of 199");
+
+        put("large/set_aw/set", "{'add': %s}".formatted(elements));
+        show("large/set");
+        browser.fill(AREA, "<b>new");
+        browser.click(SAVE);
+        browser.awaitTexts(".chips li", "<b>new×");
+
+        web.node(0).json("large", "json").set("$", elements.toString().replace('\'', '"'));
+        show("large/json");
+        browser.click("[data-key=Last]");
+        browser.awaitTexts(".tree li li:last-child .scalar", "\"e1199\"");
+        browser.fill(".paging input", "e0777");
+        browser.awaitTexts(".tree li li .name", "777");
+    }
+
+    @Test
+    void theListFindsSpecialCharactersAndFollowsOtherClients() {
+        List.of("arr%5B0%5D", "arr0", "other")
+                .forEach(key -> put("special/string/" + key, "{'assign': 'v'}"));
+        show("special");
+        browser.fill("#search", "arr[0]");
+        browser.awaitTexts(KEYS, "arr[0]", "arr0");
+        web.post(0, "/v1/keys/special/arr0/expiry", "{\"seconds\": 1}");
+        browser.awaitTexts(KEYS, "arr[0]");
+        browser.evaluate("document.querySelector('#search').form.requestSubmit()");
+        browser.awaitTexts("#opened", "arr[0]");
+        browser.fill("#search", "");
     }
 }

@@ -135,18 +135,45 @@ class ConsoleLoginTest {
                 .close();
         logIn("data/0/shared:n", "bob", "");
         browser.awaitTexts(".object .value", "5");
-        browser.awaitPart(".advice", "user bob may not use the command info");
+        browser.awaitTexts("#nav a", "Data", "Command line");
 
         // Only a request with `Prefer: return=minimal` needs no right to read.
         browser.click("#close");
         browser.fill("#new-key", "inbox:1");
+        browser.fill(".new textarea", "hello");
         browser.click(".new .main");
         browser.click("dialog .danger");
         browser.awaitTexts("#toast", "Created inbox:1.");
-        browser.awaitPart("[role=alert]", "may not use the key inbox:1");
-        browser.click("[href='#/clients']");
-        browser.awaitPart("[role=alert]", "client|list");
+        browser.awaitPart("[role=alert]", "may not read this key");
+        browser.evaluate("location.hash = '#/clients'");
+        browser.awaitPart("[data-key=denied]", "client|list");
+        assertThat(browser.errors).noneMatch(error -> error.contains("status of 403"));
         logOut();
+    }
+
+    @Test
+    void aReaderSeesTimesToLiveAndNoButtonThatWrites() throws IOException {
+        first.client(
+                        "ACL SETUSER reader on nopass %R~* +@all -info -@admin -minidote.watch",
+                        "HMSET session a 1 b 2 c 3",
+                        expire("a", 7_300_000))
+                .close();
+        logIn("", "reader", "");
+        browser.click("[data-key='key session'] a");
+        browser.awaitTexts(".object tr:first-child td", "a", "1", "in 2\u202fh", "");
+        first.client(expire("b", 1)).close();
+        browser.awaitTexts(".object td:first-child", "a", "c");
+        browser.awaitTexts("main :is(button, .button, textarea, summary)");
+        assertThat(browser.errors).noneMatch(error -> error.contains("status of 403"));
+
+        first.client("ACL SETUSER reader ~session").close();
+        browser.awaitElement("#delete");
+        logOut();
+    }
+
+    private static String expire(String field, int millis) {
+        return "EVAL \"redis.call('HPEXPIRE', KEYS[1], %d, 'FIELDS', 1, '%s') return {ok='OK'}\" 1 session"
+                .formatted(millis, field);
     }
 
     @Test

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.RedisDoor;
+import io.minidote.doors.redis.options.Admin;
+import io.minidote.doors.redis.options.NodeInfo;
+import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.membership.Upgrade;
+import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
@@ -24,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,25 +45,29 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class ConsoleTest {
 
     private static final Path PICTURE = Path.of("../docs/console.png");
+    private static final boolean TAKES_PICTURE = Boolean.getBoolean("minidote.rewrite");
     private static final String VALUES =
             "[...document.querySelectorAll('.side output')].map(each => each.textContent).join()";
     private static final String FOCUS =
             "document.activeElement.ariaLabel ?? document.activeElement.textContent";
-    private static final String AGREEMENT = "document.querySelector('[role=status]')?.textContent";
+    private static final String AGREEMENT = "[data-key=replicas] [role=status]";
 
     private static List<Minidote> nodes;
-    private static final List<HttpDoor> doors = new ArrayList<>();
+    private static Cluster shared;
+
+    /// Only nodes with a Redis port form a near group. The picture shows its primary.
+    private static final List<RedisDoor> redisDoors = new ArrayList<>();
 
     private final Browser browser = Browser.shared();
 
     @BeforeAll
     static void open() throws IOException {
         nodes = TestNodes.TABLES.start(List.of("n1", "n2", "n3"));
-        var ports = freePorts(nodes.size());
-        var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
-        for (var i = 0; i < nodes.size(); i++) {
-            var options = HttpDoorOptions.at(ports.get(i)).withConsoles(consoles);
-            doors.add(HttpDoor.open(options, nodes.get(i).node()));
+        shared = Cluster.of(nodes);
+        if (TAKES_PICTURE) {
+            for (var node : nodes) {
+                redisDoors.add(RedisDoor.open(RedisDoorOptions.at(0), node.node(), Admin.none(), NodeInfo.none()));
+            }
         }
     }
 
@@ -77,12 +87,12 @@ class ConsoleTest {
 
     @AfterAll
     static void close() {
-        doors.forEach(HttpDoor::close);
-        nodes.forEach(Minidote::close);
+        redisDoors.forEach(RedisDoor::close);
+        shared.close();
     }
 
     private void show(String path) {
-        browser.open(URI.create("http://localhost:" + doors.getFirst().address().getPort() + path));
+        browser.open(URI.create(shared.console(0) + path));
     }
 
     private void add(String node, int times) {
@@ -96,7 +106,7 @@ class ConsoleTest {
         try (var node = Node.inMemory(Configuration.defaults(), new MemoryNetwork());
                 var door = HttpDoor.open(HttpDoorOptions.at(0), node)) {
             browser.open(URI.create("http://localhost:" + door.address().getPort()));
-            browser.awaitPart("body", "Set http.consoles");
+            browser.awaitPart(".advice", "It has no other members");
             browser.awaitTexts(".side");
             browser.fill("#live-key", "orders");
             browser.click("#live-key + button");
@@ -119,11 +129,13 @@ class ConsoleTest {
                     { site: each === far ? '<i>' : 'x', connected: true, lacks_updates: 5, lag_seconds: 1.6 }));
                   status.sources = { [near.replica]: near.replica, [far.replica]: near.replica };
                   const { clusterView } = await import('./cluster.js');
-                  const view = clusterView({ nodes: new Map([['', status]]) });
-                  document.body.append(view.map(each => each?.querySelector?.('[data-key=sites]')).find(Boolean));
+                  const render = () => document.querySelector('[data-key=sites]').replaceWith(sites());
+                  const sites = () => clusterView({ nodes: new Map([['', status]]), may: () => false, render })
+                    .map(each => each?.querySelector?.('[data-key=sites]')).find(Boolean);
+                  document.body.append(sites());
                   status.members[1].connected = false;
-                  window.pathsAfterCut = clusterView({ nodes: new Map([['', status]]) })
-                    .flatMap(each => [...each?.querySelectorAll?.('.sites path.near') ?? []]).length;
+                  window.pathsAfterCut = sites().querySelectorAll('.sites path.near').length;
+                  status.members[1].connected = true;
                 })()
                 """);
         browser.await("pathsAfterCut", "0");
@@ -135,35 +147,118 @@ class ConsoleTest {
         browser.awaitTexts(".sites path", "n2 to n1");
     }
 
+    /// Nodes in memory whose consoles list each other. Each can be stopped by itself.
+    private record Cluster(List<Minidote> nodes, List<HttpDoor> doors, List<String> consoles)
+            implements AutoCloseable {
+
+        static Cluster of(List<Minidote> nodes) throws IOException {
+            var ports = freePorts(nodes.size());
+            var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
+            var doors = new ArrayList<HttpDoor>();
+            for (var i = 0; i < nodes.size(); i++) {
+                var options = HttpDoorOptions.at(ports.get(i)).withConsoles(consoles);
+                doors.add(HttpDoor.open(options, nodes.get(i).node()));
+            }
+            return new Cluster(nodes, doors, consoles);
+        }
+
+        URI console(int node) {
+            return URI.create(consoles.get(node));
+        }
+
+        void stop(int node) {
+            doors.get(node).close();
+            nodes.get(node).close();
+        }
+
+        @Override
+        public void close() {
+            doors.forEach(HttpDoor::close);
+            nodes.forEach(Minidote::close);
+        }
+    }
+
+    private static void administer(Minidote node, String... words) {
+        var answer = new CompletableFuture<Administration.Answer>();
+        node.node().administration().run(List.of(words), answer::complete);
+        assertThat(answer.join()).isInstanceOf(Administration.Answer.Told.class);
+    }
+
     @Test
-    void anEdgeIsShownUnderItsUplinkAndTakenOffline() throws IOException {
-        var both = Minidote.inMemory(List.of("hub"), List.of("shop"), Configuration.defaults());
-        var ports = freePorts(2);
-        var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
-        try (var hub = both.getFirst();
-                var edge = both.getLast();
-                var _ =
-                        HttpDoor.open(
-                                HttpDoorOptions.at(ports.get(0)).withConsoles(consoles),
-                                hub.node());
-                var _ =
-                        HttpDoor.open(
-                                HttpDoorOptions.at(ports.get(1)).withConsoles(consoles),
-                                edge.node())) {
-            browser.open(URI.create(consoles.getFirst()));
-            browser.awaitTexts(".edges h3, .edges b", "Through hub", "shop");
+    void edgesAndStoppedNodesAreShownAsTheyAre() throws IOException {
+        var all = Minidote.inMemory(List.of("h1", "h2"), List.of("shop"), Configuration.defaults());
+        var edge = all.getLast();
+        try (var cluster = Cluster.of(all)) {
+            browser.open(cluster.console(0));
+            browser.awaitPart(".edges h3", "Through h");
             browser.click("[aria-label='Take offline: shop']");
-            browser.awaitTexts(".edges h3, .edges b", "Offline", "shop");
+            browser.awaitTexts(".edges :is(h3, b, button)", "Offline", "shop", "Bring online");
             edge.counter("shop", "sales").increment(1);
             browser.awaitPart(".edges li", "1 unsent");
-            browser.awaitTexts(".advice p", "All hubs are connected and up to date.");
-            browser.open(URI.create(consoles.getLast()));
+            browser.awaitTexts(
+                    ".advice p",
+                    "All hubs are connected and up to date.",
+                    "Of the edges, shop is offline.");
+            browser.open(cluster.console(2));
             browser.awaitPart(".advice", "shop is offline");
             browser.click("[aria-label='Bring online: shop']");
-            browser.awaitTexts(".advice p", "This edge is online, through hub.");
-            Awaitility.await().until(() -> hub.counter("shop", "sales").value() == 1);
+            browser.awaitPart(".advice p", "This edge is online, through h");
+            Awaitility.await().until(() -> all.getFirst().counter("shop", "sales").value() == 1);
+
+            administer(all.get(0), "cut", "shop");
+            browser.awaitTexts(
+                    ".edges :is(h3, .small, button)",
+                    "Through h2",
+                    "cut from h1",
+                    "Take offline",
+                    "Heal");
+            browser.click("[aria-label='Heal: shop']");
+            browser.awaitTexts(".edges button", "Take offline");
+
+            browser.open(cluster.console(0));
+            browser.awaitTexts(AGREEMENT, "all agree");
+            cluster.stop(2);
+            browser.awaitTexts(".edges :is(h3, button)", "Offline");
+            browser.awaitTexts(AGREEMENT + ".quiet", "2 of 3 agree");
+            browser.awaitElement("#nodes [title$='the edge shop is offline'] .off");
+
+            cluster.stop(1);
+            browser.awaitPart(".advice", "h2 is not reachable");
+            browser.awaitTexts(AGREEMENT);
+            browser.awaitPart("[data-key=replicas]", "h2, shop are not read");
+
+            cluster.stop(0);
+            browser.awaitPart(".advice", "This node does not answer");
+            browser.awaitTexts("main .card, .dot:not(.bad, .off)");
             show("/");
         }
+    }
+
+    @Test
+    void oneCutLinkIsShownAsRelayed() {
+        nodes.get(1).counter("0", "relayed").increment(7);
+        show("/");
+        browser.awaitTexts(".advice p", "All members are connected and up to date.");
+        browser.click(".map [aria-label='Cut the link of n2 and n3']");
+        browser.awaitTexts(".link small", "relayed");
+        browser.awaitPart(".advice", "The link n2–n3 is cut on purpose");
+        browser.awaitPart(".advice", "relayed through n1");
+        browser.fill("#live-key", "relayed");
+        browser.click("#live-key + button");
+        browser.await(VALUES, "7,7,7");
+        add("n3", 1);
+        browser.await(VALUES, "8,8,8");
+        assertThat(nodes.get(1).counter("0", "relayed").value()).isEqualTo(8);
+        browser.evaluate("localStorage.clear()");
+
+        // The same status without those of the other nodes.
+        browser.await(
+                """
+                (async () => (await import('./advice.js')).advice(await (await fetch('/v1/status')).json())[0].textContent)()
+                """,
+                "This node is connected to all members, and none lags behind this node.");
+        browser.click(".map .cut");
+        browser.awaitTexts(".advice p", "All members are connected and up to date.");
     }
 
     @Test
@@ -279,13 +374,14 @@ class ConsoleTest {
                           const status = await (await fetch('/v1/status')).json();
                           Object.assign(status.near, { members: ['n1', 'n2', 'n3'], primary: 'n2', absent: ['n3'],
                             distant: [{ members: ['n4', 'n5'], primary: 'n5' }], warning: 'this site has several groups' });
-                          const parts = (await import('./cluster.js')).clusterView({ nodes: new Map([['', status]]) });
+                          status.members.forEach(each => Object.assign(each, { connected: true, lag_seconds: 0 }));
+                          const parts = (await import('./cluster.js')).clusterView({ nodes: new Map([['', status]]), may: () => false });
                           return parts.filter(Boolean).map(part => part.textContent).join();
                         })()
                         """);
         assertThat(page)
-                .contains("Act as one Redisn1, n2, n3", "Primaryn2", "n4, n5 with the primary n5")
-                .contains("may have split: n3", "This site has several groups");
+                .contains("Act as one Redisn1, n2Not heardn3", "Primaryn2", "n4, n5 with the primary n5")
+                .contains("n2up to dateprimary", "may have split: n3", "This site has several groups");
     }
 
     @Test
@@ -441,19 +537,17 @@ class ConsoleTest {
         add("n2", 2);
         browser.await(VALUES, "2,2,2");
 
-        browser.await("document.querySelectorAll('.link button').length + ''", "3");
-        browser.click(".link [aria-label$='n3']");
+        browser.click(".map [aria-label='Cut off n3']");
         browser.await("document.querySelectorAll('.link .cut').length + ''", "2");
         add("n1", 1);
         add("n3", 3);
         browser.await(VALUES, "3,3,5");
-        browser.await(AGREEMENT, "they differ");
-        assertThat(browser.evaluate("document.querySelector('.advice').textContent"))
-                .contains("n3 is cut off on purpose");
-        var more = Boolean.getBoolean("minidote.rewrite") ? takePicture() : 0;
+        browser.awaitTexts(AGREEMENT, "they differ");
+        browser.awaitTexts(".advice p:first-of-type", "n3 is cut off on purpose");
+        var more = TAKES_PICTURE ? takePicture() : 0;
 
-        browser.click(".link .cut");
-        browser.await(AGREEMENT, "all agree");
+        browser.click(".map [aria-label='Reconnect n3']");
+        browser.awaitTexts(AGREEMENT, "all agree");
         browser.await(VALUES, "%1$d,%1$d,%1$d".formatted(6 + more));
         assertThat(browser.errors).isEmpty();
     }
@@ -548,7 +642,7 @@ class ConsoleTest {
         browser.press("/");
         browser.await(FOCUS, "Search keys");
         browser.press("l", "i", "s", "t", ":");
-        browser.await("document.querySelectorAll('.keys li').length + ''", "2");
+        browser.awaitTexts(".keys li .mono", "list:a", "list:b");
         browser.press("ArrowDown", "ArrowDown", "ArrowUp", "Enter");
         browser.await("document.querySelectorAll('.chips li').length + ''", "3");
         browser.await(FOCUS, "list:a");
@@ -557,13 +651,16 @@ class ConsoleTest {
         browser.tabTo("[aria-label='Remove three']");
         browser.press("Enter");
         browser.await("document.querySelectorAll('.chips li').length + ''", "2");
-        browser.await(FOCUS, "Remove two");
+        browser.press("Enter");
+        browser.await(FOCUS, "one×");
         nodes.getFirst().set("0", "list:a").add("another");
         browser.await("document.querySelectorAll('.chips li').length + ''", "3");
-        browser.await(FOCUS, "Remove two");
+        browser.await(FOCUS, "one×");
         browser.tabTo("[name=element]");
-        browser.press("4", "Enter");
+        browser.press("4", "Enter", "Enter");
         browser.await("document.querySelectorAll('.chips li').length + ''", "4");
+        browser.await("document.activeElement.value", "");
+        browser.press("Enter");
         browser.await(FOCUS, "new element");
         browser.tabTo(".object summary");
         browser.press("Enter");
@@ -578,6 +675,7 @@ class ConsoleTest {
         browser.tabTo(".link .cut");
         browser.press("Enter");
         browser.await(FOCUS, "Cut the link of n1 and n2");
+        assertThat(nodes.getFirst().set("0", "list:a").contains("")).isFalse();
         assertThat(browser.errors).isEmpty();
     }
 
@@ -597,7 +695,8 @@ class ConsoleTest {
         browser.await("document.querySelectorAll('.conflict').length + ''", "0");
 
         show("/#/lost");
-        browser.await("document.querySelector('tbody td.mono')?.textContent", "name");
+        browser.awaitTexts("tbody td:nth-child(-n + 2)", "0", "name");
+        browser.awaitPart("tbody td:nth-child(5)", browser.evaluate("new Date().getFullYear() + ''"));
         assertThat(browser.errors).isEmpty();
     }
 }

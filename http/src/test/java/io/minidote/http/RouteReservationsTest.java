@@ -126,6 +126,7 @@ class RouteReservationsTest {
                     "GET status",
                     "GET lost",
                     "GET pulse",
+"GET rights",
                     "POST admin",
                     "GET clients",
                     "DELETE clients/{client}",

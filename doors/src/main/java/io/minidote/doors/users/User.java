@@ -107,12 +107,20 @@ public final class User {
         if (mayEverything) {
             return List.of(Bytes.of("*"));
         }
-        return Stream.concat(Stream.of(root), selectors.stream())
-                .filter(selector -> selector.commands().allow(Access.of(command, List.of())))
-                .flatMap(selector -> selector.keys().stream())
+        return patterns(command)
                 .filter(KeyPattern::reads)
                 .map(key -> Latin1.bytes(key.pattern().text()))
                 .toList();
+    }
+
+    public boolean mayWriteSomeKey(String command) {
+        return mayEverything || patterns(command).anyMatch(KeyPattern::writes);
+    }
+
+    private Stream<KeyPattern> patterns(String command) {
+        return Stream.concat(Stream.of(root), selectors.stream())
+                .filter(selector -> selector.commands().allow(Access.of(command, List.of())))
+                .flatMap(selector -> selector.keys().stream());
     }
 
     private boolean allows(Access.KeyUse use) {

@@ -1,35 +1,38 @@
 // Problems that need the operator's attention, and their remedies.
 
 import { h } from './dom.js';
-import { isEdge, uplinkTroubles } from './edges.js';
+import { contact, uplinkTroubles } from './edges.js';
+import { Links } from './links.js';
+import { isEdge, listed, membersOf, short, subject } from './members.js';
 import { bytes, duration } from './numbers.js';
 
-const short = replica => replica.split('#')[0];
+// Seconds of lag from which a member needs attention.
+const BEHIND = 10;
 
-export const isPresent = member => !['retired', 'left', 'forgotten', 'expelled'].includes(member.state);
-
-export function advice(status) {
-  const found = [...troubles(status)];
-  if (found.length === 0) {
-    if (status.node_role === 'edge') return [line('good', `This edge is online, through ${status.uplink}.`, '')];
-    if (status.members.some(isEdge)) return [line('good', 'All hubs are connected and up to date.', '')];
-    const others = status.members.filter(member => !member.self && member.state === 'member').length;
-    return [line('good', others ? 'All members are connected and up to date.' : 'This node serves. It has no other members.', '')];
-  }
-  return found.map(([kind, what, todo]) => line(kind, what, todo));
+export function advice(status, links = new Links(new Map([['', status]]))) {
+  const found = [...troubles(status, links)];
+  return (found.length ? found : [summary(status, links)]).map(each => line(...each));
 }
 
-const line = (kind, what, todo) => h('div', { class: `is-${kind}`, 'data-key': what.replace(/[0-9].*/, '') },
+// The state of a cluster without troubles, as far as it is seen.
+function summary(status, links) {
+  if (status.node_role === 'edge') return ['good', `This edge is online, through ${status.uplink}.`];
+  const edges = membersOf(status).filter(isEdge);
+  const offline = edges.filter(edge => !contact(edge, links).online).map(edge => edge.name);
+  const note = offline.length > 0 && `Of the edges, ${subject(offline)} offline.`;
+  if (links.hubs.length < 2) return ['good', edges.length ? 'This hub serves.' : 'This node serves. It has no other members.', note];
+  const all = edges.length ? 'hubs' : 'members';
+  const lagging = [...new Set(links.statuses.filter(each => each.node_role !== 'edge').flatMap(membersOf)
+    .filter(member => member.lags && !isEdge(member)).map(member => member.name))];
+  const connected = links.ofHubs.every(link => link.up) ? `All ${all} are connected` : `This node is connected to all ${all}`;
+  if (lagging.length) return ['good', `${connected}. ${subject(lagging)} catching up.`, note];
+  return ['good', links.hubs.every(hub => links.statusOf(hub)) ? `${connected} and up to date.` : `${connected}, and none lags behind this node.`, note];
+}
+
+const line = (kind, what, todo) => h('div', { class: `is-${kind}` },
   h('span', { class: `dot ${kind}` }), h('p', {}, what), todo && h('p', {}, todo));
 
-// The subject of a sentence with its verb, such as "n2, n3 are".
-function names(members) {
-  const shown = members.slice(0, 5).map(member => member.name).join(', ');
-  const more = members.length > 5 ? ` and ${members.length - 5} more` : '';
-  return `${shown}${more} ${members.length > 1 ? 'are' : 'is'}`;
-}
-
-function* troubles(status) {
+function* troubles(status, links) {
   if (!status.serving) {
     yield ['bad', `This node does not serve yet: ${status.progress}`, 'Clients get LOADING until it has everything.'];
   }
@@ -40,8 +43,11 @@ function* troubles(status) {
   if (status.copies?.shortage) {
     yield ['bad', `Writes are refused: ${status.copies.shortage}`, 'Start the other nodes, or check their disks and the network.'];
   }
-  if (status.near?.absent.length && !status.near.via) {
-    yield ['warn', `The near group may have split: ${status.near.absent.join(', ')} not heard`,
+  // A member that names the same primary reaches it through another one. A cut has advice of its own.
+  const absent = status.near?.absent.filter(name => !isCutOnPurpose(short(status.replica), name, links)
+    && (links.statusOf(name) ? links.statusOf(name).near?.primary !== status.near.primary : !status.near.via));
+  if (absent?.length) {
+    yield ['warn', `The near group may have split: ${listed(absent)} not heard`,
       'Each side has a primary of its own, and may give out the same lock, id or job. Their writes merge later.'];
   }
   if (status.near?.warning) {
@@ -66,7 +72,7 @@ function* troubles(status) {
   }
   const troubled = (status.shards ?? []).filter(shard => shard.trouble);
   if (troubled.length > 0) {
-    yield ['bad', `Of the other shards, ${names(troubled)} not available`, troubled.map(shard => shard.trouble).join('; ')];
+    yield ['bad', `Of the other shards, ${subject(troubled.map(shard => shard.name))} not available`, troubled.map(shard => shard.trouble).join('; ')];
   }
   if (status.log.disk_full) {
     yield ['bad', 'The disk is full: updates are refused', 'Remove data, which still works, or give the disk more room.'];
@@ -109,32 +115,7 @@ function* troubles(status) {
   if (status.clock_trouble) {
     yield ['warn', `The clocks differ: ${status.clock_trouble}`, 'Set the clocks of the machines, best by NTP. Until then, later writes may lose.'];
   }
-  // The links of edges come and go.
-  const others = status.members.filter(member => !member.self && isPresent(member) && !isEdge(member) && status.node_role !== 'edge');
-  const cut = others.filter(member => member.cut_off);
-  const down = others.filter(member => !member.cut_off && member.connected === false);
-  const behind = others.filter(member => !member.cut_off && member.connected && member.lag_seconds > 10);
-  const needsCopies = status.copies?.nodes > 1 || status.copies?.sites > 1;
-  const writers = needsCopies ? 'Sides with enough nodes' : 'Both sides';
-  if (cut.length) {
-    yield ['warn', `${names(cut)} cut off on purpose`, `${writers} accept writes, and merge them when the link is healed.`];
-  }
-  if (down.length) {
-    const heard = down.length === 1 && down[0].heard_seconds_ago;
-    yield ['warn', `${names(down)} not reachable${heard ? `; last heard ${duration(heard)} ago` : ''}`,
-      `${writers} accept writes. Start the node, or check the network. If it never returns: minidote forget ${down[0].name}`];
-  }
-  const slow = others.filter(member => !member.cut_off && member.catch_up_seconds > 10);
-  if (slow.length) {
-    const most = Math.max(...slow.map(member => member.catch_up_seconds));
-    yield ['warn', `The link to ${slow.map(member => member.name).join(', ')} needs ${duration(most)} to catch up`,
-      'If this time grows, clients write more than the link carries. Write less, raise the bandwidth, or check peer.max-rate.'];
-  }
-  if (behind.length) {
-    const most = Math.max(...behind.map(member => member.lag_seconds));
-    yield ['warn', `${names(behind)} behind by ${behind.length > 1 ? 'up to ' : ''}${duration(most)}`,
-      'It catches up by itself. If it stays behind, its disk or its network is too slow.'];
-  }
+  if (status.node_role !== 'edge') yield* linkTroubles(status, links);
   if (status.log.held_back_by) {
     yield ['warn', `${short(status.log.held_back_by)} keeps ${bytes(status.log.held_back_bytes)} of the log from being pruned`,
       'It has not confirmed those updates. Beyond log.retention.* it will get the whole state instead.'];
@@ -155,5 +136,53 @@ function* troubles(status) {
   if (!status.upgrade.complete && status.upgrade.earlier_release.length) {
     yield ['warn', `Not upgraded yet: ${status.upgrade.earlier_release.map(short).join(', ')}`,
       'New features wait until all members run this release.'];
+  }
+}
+
+const isCutOnPurpose = (self, name, links) => links.between(self, name).isCut && links.joins(self, name) === false;
+
+// The links of edges come and go, so only those of hubs are judged.
+function* linkTroubles(status, links) {
+  const self = short(status.replica);
+  const others = membersOf(status).filter(member => !member.self && !isEdge(member));
+  const names = members => members.map(member => member.name);
+  const apart = others.filter(({ name }) => !links.joins(self, name));
+  const cut = apart.filter(({ name }) => isCutOnPurpose(self, name, links));
+  const unseen = apart.filter(member => !cut.includes(member) && links.between(self, member.name).isCut);
+  const down = apart.filter(({ name }) => !links.between(self, name).isCut);
+  if (cut.length) {
+    const writers = status.copies?.nodes > 1 || status.copies?.sites > 1 ? 'Sides with enough nodes' : 'Both sides';
+    yield ['warn', `${subject(cut.length > 1 && links.isCutOff(self) ? [self] : names(cut))} cut off on purpose`,
+      `${writers} accept writes, and merge them when the links are healed. Until then, each may give out the same lock, id or job.`];
+  }
+  if (unseen.length) {
+    yield ['warn', `The link to ${listed(names(unseen))} is cut on purpose`,
+      'Other hubs relay the updates if they reach both ends. Their links are seen only if they are in http.consoles and answer.'];
+  }
+  if (down.length) {
+    yield ['warn', `${subject(names(down))} not reachable from this node`,
+      `Start the node, or check the network. It catches up when it returns. If it never does: minidote forget ${down[0].name}`];
+  }
+  for (const isCut of [true, false]) {
+    const relayed = links.ofHubs.filter(link => link.isCut === isCut && links.relayOf(link));
+    if (relayed.length === 0) continue;
+    yield ['warn', `The ${relayed.length > 1 ? 'links' : 'link'} ${subject(relayed.map(({ a, b }) => `${a}–${b}`))} ${isCut ? 'cut on purpose' : 'down'}`,
+      `Updates are relayed through ${relayed.length > 1 ? 'other hubs' : links.relayOf(relayed[0])}, so writes still reach both ends. `
+      + (isCut ? 'To see two sides differ, cut a node off.' : 'Check the network between them.')];
+  }
+  const reached = others.filter(member => !apart.includes(member));
+  for (const state of ['joining', 'leaving']) {
+    const changing = reached.filter(member => member.state === state);
+    if (changing.length) yield ['warn', `${subject(names(changing))} ${state}`, ''];
+  }
+  const slow = reached.filter(member => member.catch_up_seconds > BEHIND);
+  if (slow.length) {
+    yield ['warn', `The link to ${listed(names(slow))} needs ${duration(Math.max(...slow.map(member => member.catch_up_seconds)))} to catch up`,
+      'If this time grows, clients write more than the link carries. Write less, raise the bandwidth, or check peer.max-rate.'];
+  }
+  const behind = reached.filter(member => member.lag_seconds > BEHIND);
+  if (behind.length) {
+    yield ['warn', `${subject(names(behind))} behind by ${behind.length > 1 ? 'up to ' : ''}${duration(Math.max(...behind.map(member => member.lag_seconds)))}`,
+      'It catches up by itself. If it stays behind, its disk or its network is too slow.'];
   }
 }

@@ -29,6 +29,9 @@ export const DENIED = 403;
 
 const PATIENCE = 8000;
 
+// Milliseconds until a refused request is repeated. The node logs each refusal.
+const AFTER_REFUSAL = 60_000;
+
 // The header without a user keeps the browser from sending a password that it remembers.
 export const LOGGED_OUT = { authorization: 'Basic' };
 
@@ -112,29 +115,38 @@ export function path(route, values) {
   return query ? `${filled}?${query}` : filled;
 }
 
+// After reading a key, a feed rests for this multiple of the time that it took. Large values take long.
+const REST = 4;
+
 const pause = millis => new Promise(done => { setTimeout(done, millis); });
 
-// Calls `read` now and after each change of a key, at most ten times a second. Without a feed it
-// calls `read` every second. Returns the function that stops it.
+// Reads now and after each change of a key, at most ten times a second. Without a feed it
+// reads every second. `mayWatch` tells whether the user has the right to a feed. Returns the
+// function that stops it.
 //
 // An EventSource cannot send a password. A hidden tab closes its feeds, because all tabs share six
 // connections to a node.
-export function follow({ node, bucket, key }, read) {
+export function follow({ node, bucket, key }, reading, mayWatch) {
   let feed;
   let isStopped = false;
   const hide = () => document.hidden && feed?.abort();
   const listen = async () => {
     feed = new AbortController();
     const events = (await send(path('/v1/changes/{bucket}', { bucket, key }), { node, signal: feed.signal })).body.getReader();
-    while (!(await events.read()).done) await Promise.all([read(), pause(100)]);
+    while (!(await events.read()).done) {
+      const began = performance.now();
+      await reading.read();
+      await pause(Math.max(100, Math.min(2000, REST * (performance.now() - began))));
+    }
   };
   const connect = async () => {
     if (isStopped) return;
-    if (!document.hidden) await listen().catch(() => isStopped || read());
+    const hasFeed = !document.hidden && mayWatch() && !reading.isRefused && await listen().then(() => true, () => false);
+    if (!hasFeed && !isStopped && !document.hidden) reading.refresh(500);
     setTimeout(connect, 1000);
   };
   document.addEventListener('visibilitychange', hide);
-  read();
+  reading.read();
   connect();
   return () => {
     isStopped = true;
@@ -143,8 +155,8 @@ export function follow({ node, bucket, key }, read) {
   };
 }
 
-// The latest reply to a request, as `value` or `problem`. A reply that a later one has overtaken is
-// ignored.
+// The latest reply to a request, as `value` or `problem`. After a problem, `value` is still that of
+// the time `readAt`, unless the user was refused. A reply that a later one has overtaken is ignored.
 export class Reading {
   #asked = 0;
   #answered = 0;
@@ -158,15 +170,20 @@ export class Reading {
   read = async () => {
     const number = ++this.#asked;
     this.#askedAt = performance.now();
-    const outcome = await this.request().then(value => ({ value, problem: undefined }), problem => ({ problem }));
+    const outcome = await this.request().then(value => ({ value, problem: undefined, readAt: Date.now() }), problem => ({ problem }));
     if (number < this.#answered) return;
     this.#answered = number;
     Object.assign(this, outcome);
+    if (this.isRefused) this.value = undefined;
     this.render();
   };
 
+  get isRefused() {
+    return [UNKNOWN_USER, DENIED].includes(this.problem?.status);
+  }
+
   // Reads again if the last request is answered and older than `millis`.
   refresh(millis) {
-    if (this.#answered === this.#asked && performance.now() - this.#askedAt > millis) this.read();
+    if (this.#answered === this.#asked && performance.now() - this.#askedAt > (this.isRefused ? AFTER_REFUSAL : millis)) this.read();
   }
 }

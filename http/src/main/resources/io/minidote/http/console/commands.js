@@ -4,6 +4,7 @@ import { h } from './dom.js';
 import { ask } from './api.js';
 import { inQuotes } from './bytes.js';
 import { button, confirmed } from './controls.js';
+import { keepDraft } from './drafts.js';
 import { count } from './numbers.js';
 
 // The maximum numbers of entries in the transcript, and of shown lines of one reply.
@@ -19,6 +20,7 @@ const DRASTIC = { FLUSHALL: 'All databases are emptied at all replicas.', FLUSHD
 let entries = [];
 const history = [];
 let recalled = 0;
+let unsent = '';
 let number = 0;
 let database = 0;
 
@@ -40,6 +42,7 @@ export function commandsView({ render }) {
     const input = event.target.elements.command;
     const lines = input.value.split(/\r?\n/).map(line => line.trim()).filter(Boolean);
     input.value = '';
+    keepDraft(input);
     lines.forEach(line => history.at(-1) === line || history.push(line));
     recalled = history.length;
     running = running.then(() => enter(lines, render));
@@ -64,8 +67,10 @@ function recall(event) {
   const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   if (!step || event.target.value.includes('\n') || recalled + step < 0 || recalled + step > history.length) return;
   event.preventDefault();
+  if (recalled === history.length) unsent = event.target.value;
   recalled += step;
-  event.target.value = history[recalled] ?? '';
+  event.target.value = history[recalled] ?? unsent;
+  keepDraft(event.target);
 }
 
 // After an error, the lines that were typed with it don't run: they may depend on it.

@@ -1,47 +1,59 @@
 // Starts the console: requests the state of the nodes, and shows the view in the address.
 
 import { h, show, toast } from './dom.js';
-import { ask, changeSession, DENIED, LOGGED_OUT, Reading, session, UNKNOWN_USER } from './api.js';
+import { ask, changeSession, LOGGED_OUT, Reading, session, UNKNOWN_USER } from './api.js';
 import { fromUrl } from './bytes.js';
 import { clientsView, slowView } from './clients.js';
 import { clusterView } from './cluster.js';
 import { commandsView } from './commands.js';
 import { dataView, leaveData } from './data.js';
+import { listenToDrafts, restoreDrafts } from './drafts.js';
 import { focusContent, listenToKeys } from './keyboard.js';
 import { account, loginView } from './login.js';
 import { lostView } from './lost.js';
+import { short } from './members.js';
 import { askOthers, knownShards, pills, statuses } from './nodes.js';
 import { count } from './numbers.js';
 import { leaveReplicas } from './replicas.js';
+import { Rights } from './rights.js';
 import { searchView } from './search.js';
 
-// `leave` closes the feeds of a view.
+// The login of a disabled user ends, and does not return when the user is enabled again.
+const answered = () => (needsLogin() && session.name ? changeSession(LOGGED_OUT) : render());
+const status = new Reading(() => ask('/v1/status'), answered);
+const pulse = new Reading(() => ask('/v1/pulse'), render);
+const rights = new Rights({}, answered);
+const { may, mayForAllKeys } = rights;
+
+// `leave` closes the feeds of a view. `needs` names the right that `isAllowed` checks.
 const VIEWS = [
-  { path: '', title: 'Cluster', view: clusterView, leave: leaveReplicas, needsStatus: true },
-  { path: 'data', title: 'Data', view: dataView, leave: leaveData },
-  { path: 'lost', title: 'Lost writes', view: lostView },
-  { path: 'clients', title: 'Clients', view: clientsView },
-  { path: 'slow', title: 'Slow commands', view: slowView },
-  { path: 'commands', title: 'Command line', view: commandsView },
-  { path: 'search', title: 'Search', view: searchView },
+  { path: '', title: 'Cluster', view: clusterView, leave: leaveReplicas, needsStatus: true, needs: 'info', isAllowed: () => may('info') },
+  { path: 'data', title: 'Data', view: dataView, leave: leaveData, needs: 'minidote.read or minidote.update', isAllowed: () => may('minidote.read') || may('minidote.update') },
+  { path: 'lost', title: 'Lost writes', view: lostView, needs: 'minidote.admin, and to read all keys', isAllowed: () => mayForAllKeys('minidote.admin') },
+  { path: 'clients', title: 'Clients', view: clientsView, needs: 'client|list', isAllowed: () => may('client|list') },
+  { path: 'slow', title: 'Slow commands', view: slowView, needs: 'slowlog|get, and to read all keys', isAllowed: () => mayForAllKeys('slowlog|get') },
+  { path: 'commands', title: 'Command line', view: commandsView, isAllowed: () => true },
+  { path: 'search', title: 'Search', view: searchView, needs: 'ft.info', isAllowed: () => may('ft.info') },
 ];
 
-// The login of a disabled user ends, and does not return when the user is enabled again.
-const status = new Reading(() => ask('/v1/status'), () => (needsLogin() && session.name ? changeSession(LOGGED_OUT) : render()));
-const pulse = new Reading(() => ask('/v1/pulse'), render);
-
-// The data of all views. `nodes` has the status of each node by its HTTP address; this node has the
-// key ''.
-const state = { nodes: new Map(), shards: undefined, pulse: undefined, render, renderSoon };
+// The data of all views. `nodes` has the status of each node that answers by its HTTP address; this
+// node has the key ''.
+const state = { nodes: new Map(), shards: undefined, pulse: undefined, may, render, renderSoon };
 let shown;
 let planned;
 
-const needsLogin = () => status.problem?.status === UNKNOWN_USER;
+// The address at which the user has left each view.
+const visited = new Map();
+const addressOf = view => visited.get(view) ?? `#/${view.path}`;
+
+const needsLogin = () => [rights, status].some(each => each.problem?.status === UNKNOWN_USER);
 
 function look() {
   if (document.hidden || needsLogin()) return;
+  rights.look();
+  if (!may('info')) return;
   status.refresh(500);
-  if (status.problem?.status !== DENIED) pulse.refresh(1500);
+  pulse.refresh(1500);
   askOthers(pulse.value?.consoles ?? [], renderSoon);
 }
 
@@ -56,21 +68,37 @@ function renderSoon() {
 function render() {
   clearTimeout(planned);
   planned = undefined;
-  const [name, ...rest] = route();
-  const current = needsLogin() ? undefined : VIEWS.find(each => each.path === name) ?? VIEWS[0];
-  if (shown !== current) shown?.leave?.();
-  shown = current;
-  Object.assign(state, { nodes: statuses(status), shards: knownShards(status), pulse: pulse.value });
-  document.title = status.value ? `${status.value.replica.split('#')[0]} · Minidote` : 'Minidote';
-  show(part('nav'), current && VIEWS.map(({ path, title }) => h('a', { href: `#/${path}`, 'aria-current': path === current.path && 'page' }, title,
-    path === 'lost' && status.value?.lost_writes > 0 && h('span', { class: 'badge' }, count(status.value.lost_writes)))));
-  show(part('nodes'), current && [pills(status), account()]);
-  if (!current) {
+  if (needsLogin()) {
+    enter(undefined);
+    ['nav', 'nodes'].forEach(id => show(part(id)));
     show(part('main'), loginView());
-  } else if (status.value || status.problem) {
-    show(part('main'), status.problem && problem(status.problem), (status.value || !current.needsStatus) && current.view(state, rest));
+    return;
   }
+  const own = may('info') ? status : rights;
+  if (!own.value && !own.problem) return;
+  const [name, ...rest] = route();
+  const current = VIEWS.find(each => name && each.path === name) ?? VIEWS.find(each => each.isAllowed());
+  const isOpen = rights.value && current.isAllowed() && !(current.needsStatus && own.problem);
+  enter(isOpen ? current : undefined);
+  if (name === current.path) visited.set(current, location.hash || '#/');
+  if (own === status) Object.assign(state, { nodes: statuses(status), shards: knownShards(status), pulse: pulse.value });
+  document.title = status.value ? `${short(status.value.replica)} · Minidote` : 'Minidote';
+  show(part('nav'), rights.value && VIEWS.filter(each => each.isAllowed()).map(each => tab(each, each === current)));
+  show(part('nodes'), own === status && pills(status), account());
+  show(part('main'), own.problem && problem(own.problem), isOpen ? current.view(state, rest) : !current.isAllowed() && !own.problem && denied(current));
+  restoreDrafts(part('main'));
 }
+
+function enter(view) {
+  if (shown !== view) shown?.leave?.();
+  shown = view;
+}
+
+const tab = (view, isCurrent) => h('a', { href: addressOf(view), 'aria-current': isCurrent && 'page', 'data-key': view.title }, view.title,
+  view.path === 'lost' && status.value?.lost_writes > 0 && h('span', { class: 'badge' }, count(status.value.lost_writes)));
+
+const denied = ({ title, needs }) => h('section', { class: 'card', 'data-key': 'denied' }, h('div', { class: 'head' }, h('h2', {}, title)),
+  h('p', { class: 'quiet' }, `This view needs the right to ${needs}. The user ${session.name ?? 'default'} lacks it.`));
 
 const problem = ({ message, status: isAnswer }) => h('div', { class: 'advice', 'data-key': 'problem' },
   h('div', { class: isAnswer ? 'is-warn' : 'is-bad' }, h('span', { class: `dot ${isAnswer ? 'warn' : 'bad'}` }),
@@ -82,6 +110,7 @@ window.addEventListener('hashchange', event => {
   focusContent(route(new URL(event.oldURL).hash)[0] !== route()[0]);
 });
 window.addEventListener('unhandledrejection', event => toast(event.reason?.message ?? 'That failed', true));
-listenToKeys(VIEWS.map(each => each.path));
-Promise.all([status.read(), pulse.read()]).then(look);
+listenToKeys(() => VIEWS.map(each => (each.isAllowed() ? addressOf(each) : undefined)));
+listenToDrafts();
+rights.read().then(() => may('info') && Promise.all([status.read(), pulse.read()])).then(look);
 setInterval(look, 1000);

@@ -2,10 +2,11 @@
 
 import { h } from './dom.js';
 import { RawJson } from './api.js';
-import { button, form } from './controls.js';
+import { button, confirmed, form } from './controls.js';
+import { discardDrafts } from './drafts.js';
 import { count } from './numbers.js';
+import { Paging } from './paging.js';
 
-const SHOWN = 500;
 const OPEN_LEVELS = 2;
 
 // Values with a longer text begin closed.
@@ -34,11 +35,13 @@ function parse(source) {
 const textOf = node => node.source.slice(node.from, node.to);
 const child = (node, name) => node.children.find(each => each.name === name);
 
-// Reads the content of a key, and gives its document the member `tree`.
+// Reads the content of a key, and gives its document the members `tree`, and `exact` with its text.
 export function withTree(body) {
   const content = JSON.parse(body);
   const index = content.objects.findIndex(each => each.type === 'json');
-  if (index >= 0) content.objects[index].tree = child(child(parse(body), 'objects').children[index], 'value');
+  if (index < 0) return content;
+  const tree = child(child(parse(body), 'objects').children[index], 'value');
+  Object.assign(content.objects[index], { tree, exact: textOf(tree) });
   return content;
 }
 
@@ -56,13 +59,23 @@ function checked(text) {
 
 export const newDocument = () => ({ fields: jsonField('{"name": "Ann"}', ''), operation: ({ json }) => ({ set: ['$', checked(json)] }) });
 
-// The shown document, the paths whose state the user has toggled, and the value that is edited.
-let view = {};
+// For each document that was open, by its address: the paths whose state the user has toggled, the
+// paging of its containers, and the value that is edited.
+const views = new Map();
 
-// `act` applies an operation or a patch, and `render` shows the page again.
-export function documentEditor(tree, act, render) {
-  if (view.address !== location.hash) view = { address: location.hash, toggled: new Set() };
-  return h('ul', { class: 'tree' }, line(tree, '$', 0, { act, render }));
+export function forgetEdit(address) {
+  discardDrafts(address, 'json');
+  delete views.get(address)?.edited;
+}
+
+// `tree` is undefined if the document is gone. The form for an edit lies above the tree, so it stays
+// when its line is deleted, closed or on another page.
+export function documentEditor(tree, page) {
+  if (!views.has(page.address)) views.set(page.address, { toggled: new Set(), pagings: new Map() });
+  const view = views.get(page.address);
+  const edited = page.act && view.edited;
+  const lines = tree && h('ul', { class: 'tree', 'data-key': 'tree' }, line(tree, '$', 0, { ...page, view }));
+  return [edited && editing(tree, edited, page), lines];
 }
 
 const pathTo = (parent, name) => `${parent}[${typeof name === 'number' ? name : `"${name.replace(/["\\]/g, '\\$&')}"`}]`;
@@ -77,7 +90,8 @@ function placeOf(node, level) {
   for (let each = node; way.length < level; each = each.parent) way.unshift(each);
   const at = way.findIndex(each => typeof each.name === 'number');
   const leading = at < 0 ? [] : way[at].parent.children.slice(0, way[at].name + 1);
-  return { target: pointer(way), tests: leading.map(each => ({ op: 'test', path: pointer([...way.slice(0, at), each]), value: new RawJson(textOf(each)) })) };
+  const tests = leading.map(each => ({ op: 'test', path: pointer([...way.slice(0, at), each]), value: new RawJson(textOf(each)) }));
+  return { names: way.map(each => each.name), target: pointer(way), tests };
 }
 
 function save({ path, target, tests }, value, act) {
@@ -89,10 +103,18 @@ function save({ path, target, tests }, value, act) {
 }
 
 function line(node, path, level, page) {
-  const change = step => () => {
-    step();
-    page.render();
-    document.querySelector('.tree textarea')?.focus();
+  const { view, render } = page;
+  const toggle = () => {
+    if (!view.toggled.delete(path)) view.toggled.add(path);
+    render();
+  };
+  const edit = async () => {
+    const area = document.querySelector('[data-key^=editing] textarea');
+    if (area && area.value !== view.edited.text && !await confirmed(`Discard the draft of ${view.edited.path}?`, 'It is not saved.', 'Discard')) return;
+    forgetEdit(page.address);
+    view.edited = { path, text: textOf(node), ...placeOf(node, level) };
+    render();
+    document.querySelector('[data-key^=editing] textarea')?.focus();
   };
   const { children, first } = node;
   const isOpen = children?.length > 0 && (level === 0 || (level < OPEN_LEVELS && node.to - node.from < LONG)) !== view.toggled.has(path);
@@ -100,25 +122,41 @@ function line(node, path, level, page) {
   const size = children && `${first}${children.length ? ` ${count(children.length)} ` : ''}${first === '{' ? '}' : ']'}`;
   const isEdited = view.edited?.path === path;
   return h('li', { 'data-key': path },
-    h('div', { class: 'node' },
-      children?.length ? button(isOpen ? '▾' : '▸', change(() => view.toggled.delete(path) || view.toggled.add(path)),
-        { class: 'plain fold', 'aria-expanded': String(isOpen), 'aria-label': `Content of ${path}` }) : h('span', { class: 'fold' }),
+    h('div', { class: `node ${isEdited ? 'edited' : ''}` },
+      children?.length ? button(isOpen ? '▾' : '▸', toggle, { class: 'plain fold', 'aria-expanded': String(isOpen), 'aria-label': `Content of ${path}` })
+        : h('span', { class: 'fold' }),
       h('span', { class: 'name quiet' }, name),
       h('span', { class: children ? 'quiet' : `scalar ${kind(first)}` }, size ?? (first.length > LONG ? `${first.slice(0, LONG)}…` : first)),
-      !isEdited && button('Edit', change(() => { view.edited = { path, text: textOf(node), ...placeOf(node, level) }; }), { class: 'plain edit', 'aria-label': `Edit ${path}` })),
-    isEdited && editing(node, path, page),
-    isOpen && h('ul', {}, children.slice(0, SHOWN).map(each => line(each, pathTo(path, each.name), level + 1, page)),
-      children.length > SHOWN && h('li', { class: 'quiet' }, `${count(children.length - SHOWN)} more are not shown.`)));
+      page.act && !isEdited && button('Edit', edit, { class: 'plain edit', 'aria-label': `Edit ${path}` })),
+    isOpen && content(children, path, level, page));
 }
 
-function editing(node, path, { act, render }) {
+function content(children, path, level, page) {
+  const { pagings } = page.view;
+  if (!pagings.has(path)) pagings.set(path, new Paging(path));
+  const { shown, controls } = pagings.get(path).of(children, each => (typeof each.name === 'number' ? '' : `${each.name} `) + textOf(each), page.render);
+  return h('ul', {}, controls && h('li', { 'data-key': 'controls' }, controls), shown.map(each => line(each, pathTo(path, each.name), level + 1, page)));
+}
+
+const find = (tree, names) => names.reduce((node, name) => (node?.children ? child(node, name) : undefined), tree);
+
+function editing(tree, edited, { address, act, render }) {
   const close = () => {
-    view.edited = undefined;
+    forgetEdit(address);
     render();
+    [...document.querySelectorAll('.tree .edit')].find(each => each.ariaLabel === `Edit ${edited.path}`)?.focus();
   };
-  return form({ class: 'entry', 'data-key': 'editing' }, ({ json }) => save(view.edited, checked(json), act).then(close),
-    jsonField(`Value of ${path}`, view.edited.text),
+  const node = find(tree, edited.names);
+  const hasPlace = edited.names.length === 0 || find(tree, edited.names.slice(0, -1))?.children;
+  const submit = ({ json }) => {
+    if (!hasPlace) throw new Error(`Not saved: the container of ${edited.path} no longer exists.`);
+    return save(edited, checked(json), act).then(close);
+  };
+  const notice = !node ? tree && 'This value was deleted since you began to edit.' : edited.text !== textOf(node) && 'The stored value has changed since you began to edit.';
+  return form({ class: 'entry editing', 'data-key': `editing ${edited.path}` }, submit,
+    h('p', { class: 'mono quiet wrap' }, edited.path),
+    jsonField(`Value of ${edited.path}`, edited.text),
     h('button', { class: 'main' }, 'Save'),
     button('Cancel', close),
-    view.edited.text !== textOf(node) && h('p', { class: 'warn small', role: 'status' }, 'The stored value has changed since you began to edit.'));
+    notice && h('p', { class: 'warn small', role: 'status' }, notice));
 }

@@ -64,9 +64,10 @@ function focusNear(around) {
   return undefined;
 }
 
-const keyOf = node => node?.dataset?.key;
+// An option is known by its value, so a choice stays when others are added before it.
+const keyOf = node => (node?.nodeName === 'OPTION' ? `option ${node.value}` : node?.dataset?.key ?? (node?.id || undefined));
 
-// Elements with a `data-key` are matched by it, wherever they are; all others by their position.
+// Elements with a `data-key` or an id are matched by it, wherever they are; all others by their position.
 function patchChildren(parent, now) {
   const keyed = new Map([...parent.childNodes].filter(keyOf).map(node => [keyOf(node), node]));
   const kept = new Set(now.map(keyOf));
@@ -117,10 +118,11 @@ function patchElement(old, now) {
     if (name === 'style' || old.getAttribute(name) === value) continue;
     old.setAttribute(name, value);
     if (name === 'value' && document.activeElement !== old) old.value = value;
-    if (name === 'selected') old.selected = true;
   }
   if (old.style && old.style.cssText !== now.style.cssText) old.style.cssText = now.style.cssText;
+  const choice = old.nodeName === 'SELECT' ? now.querySelector('[selected]')?.value ?? old.value : '';
   patchChildren(old, [...now.childNodes]);
+  if (choice && old.value !== choice) old.value = choice;
 }
 
 let hiding;

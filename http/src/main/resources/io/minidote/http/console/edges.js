@@ -1,51 +1,58 @@
 // The edges of a cluster, each under its uplink.
 
 import { h } from './dom.js';
+import { singleButton } from './controls.js';
+import { listed, short } from './members.js';
 import { count, duration } from './numbers.js';
+import { Paging } from './paging.js';
 
-const short = replica => replica.split('#')[0];
+const paging = new Paging('edges');
 
-export const isEdge = member => member.role === 'edge';
-
-// An edge's own status is the latest news of it. Without that, a hub's counts.
-function contact(edge, statuses) {
-  const own = statuses.find(status => status.replica === edge.replica);
-  const atHub = statuses.flatMap(status => status.members).find(each => each.replica === edge.replica && each.online !== undefined);
-  const { online, uplink, contact_seconds_ago: ago, unsent_updates: unsent } = own ?? atHub ?? {};
-  const isCut = Boolean(own?.members.some(member => member.cut_off && !isEdge(member)));
-  return { ...edge, online, uplink, ago, unsent, isCut };
+// The state of an edge. Its own status is the latest news of it. Without that, the hub with the latest contact counts.
+export function contact(edge, links) {
+  const own = links.statusOf(edge.name);
+  const age = ({ contact_seconds_ago: ago }) => ago ?? Number.MAX_VALUE;
+  const atHubs = links.statuses.map(status => status.members.find(each => each.replica === edge.replica)).filter(each => each?.online !== undefined);
+  const { online, uplink, contact_seconds_ago: ago, unsent_updates: unsent } = own ?? atHubs.sort((a, b) => age(a) - age(b))[0] ?? {};
+  const cuts = links.of(edge.name).filter(link => link.isCut);
+  return { ...edge, online: online && !cuts.some(link => link.b === uplink), uplink, ago, unsent, cuts };
 }
 
-function tile(edge, switching) {
+function tile(edge, { links, mayCut }) {
+  const own = links.of(edge.name);
+  const isCutOff = links.isCutOff(edge.name);
   const facts = [edge.site, edge.state !== 'member' && edge.state,
-    !edge.online && edge.ago !== undefined && `for ${duration(edge.ago)}`, edge.unsent > 0 && `${count(edge.unsent)} unsent`];
-  const [label, action] = edge.isCut ? ['Bring online', 'online'] : ['Take offline', 'offline'];
+    isCutOff ? 'cut off' : edge.cuts.length > 0 && `cut from ${listed(edge.cuts.map(link => link.b))}`,
+    edge.online === false && edge.ago !== undefined && `last contact ${duration(edge.ago)} ago`, edge.unsent > 0 && `${count(edge.unsent)} unsent`];
+  const button = (label, action, done) => singleButton(label, () => links[action](own, done), { 'aria-label': `${label}: ${edge.name}` });
   return h('li', { 'data-key': edge.replica, class: edge.self ? 'here' : '' },
     h('span', { class: `dot ${edge.online ? '' : 'off'}` }), h('b', {}, edge.name),
     h('span', { class: 'quiet small' }, facts.filter(Boolean).join(' · ')),
-    switching?.isPossible(edge) && h('button', { 'aria-label': `${label}: ${edge.name}`, on: { click: () => switching[action](edge) } }, label));
+    mayCut && [edge.online && own.every(links.canCut) && button('Take offline', 'cut', `${edge.name} is cut off.`),
+      edge.cuts.length > 0 && button(isCutOff ? 'Bring online' : 'Heal', 'heal', `The links of ${edge.name} are healed.`)]);
 }
 
-// `statuses` are those of all nodes that answer. With test.faults, `switching` has the functions that
-// take an edge `offline` and bring it `online`.
-export function edgeList({ hubs, edges, statuses, switching }) {
+export function edgeList(cluster) {
+  const { hubs, edges, links, render } = cluster;
   if (edges.length === 0) return null;
-  const all = edges.map(edge => contact(edge, statuses));
+  const { shown, controls } = paging.of(edges, edge => `${edge.name} ${edge.site ?? ''}`, render);
+  const all = shown.map(edge => contact(edge, links));
   const groups = [
     ...hubs.map(hub => [`Through ${hub.name}`, all.filter(edge => edge.online && edge.uplink === hub.name)]),
     ['Offline', all.filter(edge => edge.online === false)],
     ['Known only to the hubs', all.filter(edge => edge.online === undefined)],
   ].filter(([, members]) => members.length > 0);
   return h('section', { class: 'card', 'data-key': 'edges' },
-    h('div', { class: 'head' }, h('h2', {}, 'Edges'), h('span', { class: 'quiet small' }, 'an offline edge keeps serving, and no hub waits for it')),
+    h('div', { class: 'head' }, h('h2', {}, 'Edges'), h('span', { class: 'quiet small' }, 'an edge needs no link to serve, and no hub waits for it')),
+    controls,
     h('div', { class: 'edges' }, groups.map(([title, members]) =>
-      h('div', { 'data-key': title }, h('h3', {}, title), h('ul', {}, members.map(edge => tile(edge, switching)))))));
+      h('div', { 'data-key': title }, h('h3', {}, title), h('ul', {}, members.map(edge => tile(edge, cluster)))))));
 }
 
 // The advice of an edge's own console.
 export function* uplinkTroubles(status) {
   if (status.online !== false) return;
   const since = status.contact_seconds_ago === undefined ? '' : `; its last contact was ${duration(status.contact_seconds_ago)} ago`;
-  yield ['warn', `${short(status.replica)} is offline${since}`,
-    `It serves its clients. ${count(status.unsent_updates)} of its updates have reached no hub yet.`];
+  const unsent = status.unsent_updates ? ` ${count(status.unsent_updates)} of its updates ${status.unsent_updates > 1 ? 'have' : 'has'} reached no hub yet.` : '';
+  yield ['warn', `${short(status.replica)} is offline${since}`, (status.serving ? 'It serves its clients.' : '') + unsent];
 }

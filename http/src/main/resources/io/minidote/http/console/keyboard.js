@@ -1,18 +1,21 @@
-// Keyboard control: 1 to 6 select a view, / searches keys, the arrow keys move in the list,
+// Keyboard control: 1 to 7 select a view, / searches keys, the arrow keys move in the list,
 // Enter opens a key, and Escape goes back step by step.
 
-export function listenToKeys(views) {
+// `addresses` returns the address of each view, or undefined for one that the user may not open.
+export function listenToKeys(addresses) {
   // The address names the view, so the link must not change it.
   document.querySelector('.skip').addEventListener('click', event => {
     event.preventDefault();
     document.getElementById('main').focus();
   });
   document.addEventListener('keydown', event => {
+    // A held Enter would press each button that gets the focus.
+    if (event.key === 'Enter' && event.repeat && !event.target.matches('textarea')) event.preventDefault();
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('dialog')) return;
     if (event.key === 'Escape') goBack(event);
     else if (event.key === 'Enter' && event.target.matches('[data-key=adding] textarea, #command')) submit(event);
     else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') goThroughList(event);
-    else if (!event.target.matches('input, textarea, select')) choose(event, views);
+    else if (!event.target.matches('input, textarea, select')) choose(event, addresses());
   });
 }
 
@@ -20,18 +23,18 @@ export function listenToKeys(views) {
 function submit(event) {
   if (event.shiftKey || event.isComposing) return;
   event.preventDefault();
-  event.target.form.requestSubmit();
+  if (!event.repeat) event.target.form.requestSubmit();
 }
 
-function choose(event, views) {
-  const path = views[event.key - 1];
-  if (path !== undefined) {
+function choose(event, addresses) {
+  const address = addresses[event.key - 1];
+  if (address) {
     event.preventDefault(); // the digit must not reach a field of the new view
-    location.hash = `#/${path}`;
+    location.hash = address;
   }
   if (event.key === '/') {
     event.preventDefault();
-    if (!location.hash.startsWith('#/data')) location.hash = '#/data';
+    if (!location.hash.startsWith('#/data')) location.hash = addresses.find(each => each?.startsWith('#/data'))?.split('/', 3).join('/') ?? location.hash;
     setTimeout(() => document.getElementById('search')?.focus(), 50);
   }
 }

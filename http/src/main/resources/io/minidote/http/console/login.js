@@ -14,7 +14,7 @@ export const loginView = () => h('section', { class: 'card login', 'data-key': '
 async function logIn({ user, password }) {
   const name = user || 'default';
   const authorization = `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${name}:${password}`)))}`;
-  await ask('/v1/pulse', { authorization }).catch(failed => {
+  await ask('/v1/rights', { authorization }).catch(failed => {
     if (!failed.status || failed.status === UNKNOWN_USER) throw failed;
   });
   changeSession({ name, authorization });

@@ -5,23 +5,28 @@ import { typeName } from './types.js';
 import { ask, Reading } from './api.js';
 import { text } from './bytes.js';
 import { progress, table } from './controls.js';
-import { address } from './key.js';
-import { count } from './numbers.js';
+import { address } from './livekey.js';
+import { short } from './members.js';
+import { count, moment } from './numbers.js';
+import { Paging } from './paging.js';
 
 let lost;
+const paging = new Paging('writes');
 
 export function lostView({ render }) {
   lost ??= new Reading(() => ask('/v1/lost'), render);
   lost.refresh(900);
   const { count: all, latest } = lost.value ?? {};
+  const { shown, controls } = paging.of(latest?.toReversed() ?? [], write => [write.key, write.field, write.value].join(' '), render);
   return [h('section', { class: 'card', 'data-key': 'lost' },
     h('div', { class: 'head' }, h('h2', {}, 'Lost writes')),
     h('p', { class: 'quiet', style: { marginBottom: '12px' } },
       'Clients of this node wrote these values while others wrote the same key elsewhere, and the later write won. ',
       'Counters, sets and lists lose nothing: they keep what both did.'),
     progress(lost),
+    controls,
     latest?.length === 0 && h('p', {}, 'No write of this node has lost.'),
-    latest?.length > 0 && [table(['Key', 'Type', 'Value', 'Written', 'Lost to', 'Which wrote'], latest.toReversed().map(line)),
+    latest?.length > 0 && [table(['Database', 'Key', 'Type', 'Value', 'Written', 'Lost to', 'Which wrote'], shown.map(line)),
       all > latest.length && h('p', { class: 'quiet small' }, `The latest ${count(latest.length)} of ${count(all)}.`)])];
 }
 
@@ -29,11 +34,12 @@ export function lostView({ render }) {
 const link = ({ bucket, key }) => ((bucket + key).includes('\ufffd') ? text(key) : h('a', { href: address(bucket, key) }, text(key)));
 
 const line = write => h('tr', {},
+  h('td', { class: 'quiet' }, text(write.bucket)),
   h('td', { class: 'wrap mono' }, link(write), write.field && ` › ${text(write.field)}`),
   h('td', { class: 'quiet' }, typeName(write.type)),
   h('td', { class: 'wrap mono' }, write.value),
   h('td', {}, time(write.written)),
-  h('td', {}, write.lost_to.split('#')[0]),
+  h('td', {}, short(write.lost_to)),
   h('td', {}, time(write.lost_to_written)));
 
-const time = instant => (Date.parse(instant) ? new Date(instant).toLocaleTimeString() : 'not known');
+const time = instant => (Date.parse(instant) ? moment(instant) : 'not known');

@@ -1,11 +1,12 @@
 // The form that creates a key of any type.
 
 import { h, toast } from './dom.js';
-import { ask, DENIED, path, update } from './api.js';
+import { ask, path, update } from './api.js';
 import { text } from './bytes.js';
 import { confirmed, field, form } from './controls.js';
-import { entry } from './editors.js';
-import { address, KEY } from './key.js';
+import { entry, isIntended } from './editors.js';
+import { address, KEY } from './livekey.js';
+import { rightsTo } from './rights.js';
 import { otherOwner } from './shards.js';
 import { bothNames, typeName } from './types.js';
 
@@ -19,8 +20,8 @@ export function newKeyView({ bucket, types, shards, render, reload }) {
     chosen = event.target.value;
     render();
   };
-  const submit = data => {
-    if (!otherOwner(shards, data.key)) return create({ bucket, key: data.key }, chosen, entry(chosen).operation(data), reload);
+  const submit = async data => {
+    if (!otherOwner(shards, data.key)) return await isIntended(data) && create({ bucket, key: data.key }, chosen, entry(chosen).operation(data), reload);
     toast(`${data.key} was not created, because it belongs to another shard.`, true);
     location.hash = address(bucket, data.key);
     return false;
@@ -50,13 +51,12 @@ async function create(name, type, operation, reload) {
 // Asks if the name is in use. Returns false if the user cancels.
 async function typesToReplace(name) {
   const key = text(name.key);
-  let held;
-  try {
-    held = (await ask(path(KEY, { ...name, elements: 0 }))).objects.map(each => each.type);
-  } catch (failed) {
-    if (failed.status !== DENIED) throw failed;
+  const { commands } = await rightsTo(name);
+  if (!commands.includes('minidote.update')) throw new Error(`You may not write ${key}.`);
+  if (!commands.includes('minidote.read')) {
     return await confirmed(`Write to ${key}?`, 'You may not read this key. If it exists, its value changes.', 'Write') && [];
   }
+  const held = (await ask(path(KEY, { ...name, elements: 0 }))).objects.map(each => each.type);
   if (held.length === 0) return [];
   const lasting = held.find(each => LASTING.includes(each));
   if (lasting) throw new Error(`${key} exists, and its ${lasting} cannot be replaced. Choose another name.`);

@@ -1,14 +1,12 @@
 // The other nodes in `http.consoles`: their status, and the links to their consoles.
 
 import { h } from './dom.js';
-import { ask, Reading, UNKNOWN_USER } from './api.js';
+import { ask, Reading } from './api.js';
+import { byName, isEdge, isPresent, short } from './members.js';
 import { ownShard } from './shards.js';
 
 // Maximum number of other nodes that are asked in one round. A larger cluster is asked in turns.
 const AT_ONCE = 8;
-
-// Milliseconds until a node that has refused the password is asked again. Each try is a failed login.
-const AFTER_REFUSAL = 60_000;
 
 // The status at each address.
 const readings = new Map();
@@ -30,26 +28,25 @@ export function askOthers(consoles, render) {
   for (let i = 0; i < Math.min(all.length, AT_ONCE); i++) {
     const node = all[turn++ % all.length];
     if (!readings.has(node)) readings.set(node, new Reading(() => ask('/v1/status', { node }), render));
-    const reading = readings.get(node);
-    reading.refresh(reading.problem?.status === UNKNOWN_USER ? AFTER_REFUSAL : 0);
+    readings.get(node).refresh(0);
   }
 }
 
 // Each node once, even if several addresses lead to it. This node has the address ''.
 function distinct(own) {
   const others = [...readings].filter(([, { value, problem }]) => value || problem).sort(([, a], [, b]) => !b.problem - !a.problem);
-  const byName = new Map();
+  const named = new Map();
   for (const [node, { value, problem }] of [['', own], ...others]) {
     const shard = ownShard(value)?.name;
     const isForeign = Boolean(own.value && value) && shard !== ownShard(own.value)?.name;
-    const name = (isForeign && shard ? `${shard}/` : '') + (value?.replica.split('#')[0] ?? (node || location.origin).split('//')[1]);
-    if (!byName.has(name)) byName.set(name, { node, name, status: value, problem, isForeign });
+    const name = (isForeign && shard ? `${shard}/` : '') + (value ? short(value.replica) : (node || location.origin).split('//')[1]);
+    if (!named.has(name)) named.set(name, { node, name, status: value, problem, isForeign });
   }
-  return [...byName.values()];
+  return [...named.values()];
 }
 
-// The status of this node, and of the others of its shard that answer, by address.
-export const statuses = own => new Map(distinct(own).filter(({ node, problem, isForeign }) => !node || !problem && !isForeign)
+// The status of each node of this shard that answers, by address.
+export const statuses = own => new Map(distinct(own).filter(({ problem, isForeign }) => !problem && !isForeign)
   .map(({ node, status }) => [node, status]));
 
 // All shards; undefined without shards. A console that this browser reaches precedes the address that a shard reports.
@@ -58,17 +55,26 @@ export const knownShards = own => own.value?.shards?.map(shard => ({
   console: distinct(own).find(({ status, problem }) => !problem && ownShard(status)?.name === shard.name)?.node || shard.console,
 }));
 
-export const pills = own => distinct(own).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })).map(each => {
-  const [color, title] = condition(each, own.value?.members ?? []);
+export const pills = own => distinct(own).sort((a, b) => byName(a.name, b.name)).map(each => {
+  const [color, title] = condition(each, own.problem ? undefined : own.value);
   const content = [h('span', { class: `dot ${color}` }), each.name];
   return each.node ? h('a', { class: 'pill', href: `${each.node}/${location.hash}`, title }, content)
     : h('span', { class: 'pill', 'aria-current': 'true', title }, content);
 });
 
-// A node that only the browser cannot reach is grey, because it may be healthy.
-function condition({ node, name, status, problem }, members) {
-  if (!problem) return [status?.serving && !status.not_ready ? '' : 'warn', node ? `The console of ${name}` : 'This page is served by this node'];
+// A node that only the browser cannot reach is grey, because it may be healthy. So is an offline edge.
+function condition({ node, name, status, problem }, own) {
+  if (!problem) {
+    const trouble = !status.serving ? status.progress : status.not_ready ?? (status.online === false && 'This edge is offline');
+    return trouble ? ['warn', trouble] : ['', node ? `The console of ${name}` : 'This page is served by this node'];
+  }
   if (problem.status) return [problem.status < 500 ? 'off' : 'warn', problem.message];
-  const isDown = !node || members.some(member => !member.self && member.connected === false && member.role !== 'edge' && (!status || member.name === name));
-  return isDown ? ['bad', problem.message] : ['off', `This browser gets ${problem.message}. Its http.consoles must list ${location.origin}.`];
+  if (!node) return ['bad', problem.message];
+  if (!own || own.node_role === 'edge') return ['off', problem.message];
+  // Without a status, the address may be that of any member.
+  const absent = own.members.filter(member => !member.self && isPresent(member) && !member.cut_off && (!status || member.name === name)
+    && (isEdge(member) ? member.online === false : member.connected === false));
+  if (absent.some(member => !isEdge(member))) return ['bad', problem.message];
+  if (absent.length) return ['off', `${problem.message}; ${absent.length > 1 ? 'some edges are' : `the edge ${absent[0].name} is`} offline`];
+  return ['off', status ? problem.message : `This browser gets ${problem.message}. If that node runs, its http.consoles must list ${location.origin}.`];
 }

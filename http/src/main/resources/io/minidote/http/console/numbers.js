@@ -2,9 +2,11 @@
 
 const LARGE = [[1e9, 'G'], [1e6, 'M'], [1e4, 'k']];
 
+export const exact = number => Math.round(number).toLocaleString('en').replaceAll(',', '\u202f');
+
 export function count(number) {
   const found = LARGE.find(([size]) => Math.abs(number) >= size);
-  if (!found) return Math.round(number).toLocaleString('en').replaceAll(',', '\u202f');
+  if (!found) return exact(number);
   const [size, unit] = found[1] === 'k' ? [1e3, 'k'] : found;
   return (number / size).toFixed(number / size < 100 ? 1 : 0) + '\u202f' + unit;
 }
@@ -21,3 +23,6 @@ export function duration(seconds) {
   if (seconds < 7200) return `${Math.round(seconds / 60)}\u202fmin`;
   return seconds < 172800 ? `${Math.round(seconds / 3600)}\u202fh` : `${Math.round(seconds / 86400)}\u202fdays`;
 }
+
+// The date and the time of day, in the browser's zone.
+export const moment = instant => new Date(instant).toLocaleString();

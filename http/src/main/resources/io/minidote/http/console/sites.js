@@ -1,19 +1,18 @@
 // The map of a cluster with sites: a column for each site, and the route of one origin's updates.
 
-import { h, show } from './dom.js';
+import { h } from './dom.js';
+import { singleButton } from './controls.js';
+import { describe, primaryMark } from './map.js';
+import { listed, short } from './members.js';
 import { bytes } from './numbers.js';
 
 // Pixels. Routes between sites run above the columns and through the gaps; those within a site at
 // the right of its nodes.
 const [WIDTH, GAP, TOP, HEAD, ROW, NODE_HEIGHT, LEFT, RIGHT, BEND] = [160, 18, 22, 36, 54, 46, 9, 26, 7];
 
-// Maximum number of broken links that are named.
-const NAMED = 6;
-
 // The name of the origin whose route is shown.
 let chosen;
 
-const short = replica => replica.split('#')[0];
 const siteOf = member => member.site ?? '';
 
 export const siteNames = members => [...new Set(members.map(siteOf))].sort();
@@ -49,21 +48,24 @@ function step({ from, to, isAssumed }, places) {
   return h('path', { class: `${isNear ? 'near' : 'far'} ${isAssumed ? 'assumed' : ''}`, d: arrow(points) }, h('title', {}, `${from} to ${to}`));
 }
 
-function column(site, rows, { status, links, cutting }) {
+function column(site, rows, { status, hubs, links, mayCut }) {
   const traffic = status.sites?.find(each => each.name === site);
-  const outward = links.filter(({ a, b }) => (siteOf(a) === site) !== (siteOf(b) === site));
-  const isCut = outward.every(link => link.cut);
-  const button = (label, action) => cutting && outward.every(cutting.isPossible)
-    && h('button', { 'aria-label': `${label} site ${site}`, on: { click: () => outward.forEach(cutting[action]) } }, label);
+  const inside = new Set(hubs.filter(hub => siteOf(hub) === site).map(hub => hub.name));
+  const outward = links.ofHubs.filter(({ a, b }) => inside.has(a) !== inside.has(b));
+  const isCut = outward.every(link => link.isCut);
+  const button = (label, action, done) => mayCut && outward.every(links.canCut)
+    && singleButton(label, () => links[action](outward, done), { 'aria-label': `${label} site ${site}` });
   return h('div', { class: `site ${isCut ? 'cut' : ''}`, style: { width: `${WIDTH}px`, marginLeft: `${GAP}px` }, 'data-key': `site ${site}` },
     h('h3', { title: site, style: { height: `${HEAD + rows * ROW}px` } }, site || 'no site'),
     traffic && h('dl', { title: `The traffic of ${short(status.replica)} with this site since its start, compressed` },
       h('dt', {}, 'sent to'), h('dd', {}, bytes(traffic.sent_bytes)), h('dt', {}, 'got from'), h('dd', {}, bytes(traffic.received_bytes))),
-    !isCut && button('Cut off', 'cut'), outward.some(link => link.cut) && button('Heal', 'heal'));
+    !isCut && button('Cut off', 'cut', `The site ${site} is cut off.`),
+    outward.some(link => link.isCut) && button('Reconnect', 'heal', `The links of the site ${site} are healed.`));
 }
 
 function content(cluster) {
-  const { members, statuses, links, describe } = cluster;
+  const { hubs: members, links } = cluster;
+  const statuses = links.statuses.filter(status => status.node_role !== 'edge');
   const sites = siteNames(members);
   const groups = sites.map(site => members.filter(each => siteOf(each) === site));
   const rows = Math.max(...groups.map(group => group.length));
@@ -72,22 +74,22 @@ function content(cluster) {
   const self = members.find(each => each.self) ?? members[0];
   // A node knows only the routes that lead to itself.
   const origin = members.find(each => each.name === chosen) ?? (statuses.length > 1 ? self : members.find(each => each.site !== self.site));
-  const down = links.filter(link => link.up === false).map(({ a, b }) => [a.name, b.name]);
+  const down = links.ofHubs.filter(link => link.up === false).map(({ a, b }) => [a, b]);
   // A cut is known only at the end that has made it.
   const steps = route(origin, members, statuses).filter(({ from, to }) => !down.some(ends => ends.includes(from) && ends.includes(to)));
   const broken = down.map(ends => ends.join('–'));
 
   function node(member) {
     const { x, y } = places.get(member.name);
-    const { said, edge } = describe(member);
-    const click = event => {
+    const { said, color } = describe(member, cluster);
+    const click = () => {
       chosen = member.name;
-      show(event.target.closest('section'), content(cluster));
+      cluster.render();
     };
     return h('button', {
-      class: `member ${edge}`, 'data-key': member.replica ?? member.name, 'aria-pressed': String(member === origin), title: `${member.name}: ${said}`, on: { click },
+      class: `member ${color}-edge`, 'data-key': member.replica ?? member.name, 'aria-pressed': String(member === origin), title: `${member.name}: ${said}`, on: { click },
       style: { left: `${x + LEFT}px`, top: `${y - NODE_HEIGHT / 2}px`, width: `${WIDTH - LEFT - RIGHT}px`, height: `${NODE_HEIGHT}px` },
-    }, h('b', {}, member.name), h('span', {}, said));
+    }, h('b', {}, member.name), h('span', {}, said), primaryMark(member, cluster));
   }
 
   return [
@@ -98,12 +100,10 @@ function content(cluster) {
       groups.flat().map(node))),
     h('p', { class: 'legend quiet small' }, h('span', { class: 'far' }, 'between sites'), h('span', { class: 'near' }, 'within a site'),
       steps.some(each => each.isAssumed) && h('span', { class: 'assumed' }, 'assumed')),
-    broken.length > 0 && h('p', { class: 'bad small' }, `No link: ${broken.slice(0, NAMED).join(', ')}${broken.length > NAMED ? ` and ${broken.length - NAMED} more` : ''}`),
+    broken.length > 0 && h('p', { class: 'bad small' }, `No link: ${listed(broken)}`),
     statuses.length < members.length && h('p', { class: 'quiet small' }, 'Routes to other nodes appear if these are in http.consoles and answer.'),
   ];
 }
 
-// `cluster` has this node's `status`, the `statuses` of all nodes that answer, the `members`, their
-// `links`, a function to `describe` a member, and with test.faults the functions for `cutting` links.
 export const siteMap = cluster =>
-  h('section', { class: `card ${siteNames(cluster.members).length > 3 ? 'broad' : ''}`, 'data-key': 'sites' }, content(cluster));
+  h('section', { class: `card ${siteNames(cluster.hubs).length > 3 ? 'broad' : ''}`, 'data-key': 'sites' }, content(cluster));

@@ -1,0 +1,80 @@
+package io.minidote.http;
+
+import io.minidote.base.Bytes;
+import io.minidote.doors.users.Access;
+import io.minidote.doors.users.Access.KeyUse;
+import io.minidote.doors.users.StarterData;
+import io.minidote.doors.users.User;
+import io.minidote.doors.users.Users;
+import io.minidote.http.Route.Right;
+import java.util.List;
+import java.util.Optional;
+
+/// Tells a user its rights, so that a client can leave out the requests that would be denied. Unlike
+/// a denial, the question adds nothing to `ACL LOG`.
+record RightsRoute(Gate gate) {
+
+    static final String PATH = "/v1/rights";
+
+    private static final List<String> READING = List.of(Gate.READ, Gate.WATCH);
+    private static final List<String> WRITING = List.of(Gate.UPDATE, "del", "expire", "persist");
+
+    private static final List<String> WITHOUT_KEYS =
+            List.of(
+                    Gate.INFO,
+                    Gate.LIST,
+                    Gate.ADMINISTER,
+                    Gate.READ_PAST,
+                    "minidote.begin",
+                    "client|list",
+                    "client|kill",
+                    "slowlog|get",
+                    "slowlog|reset",
+                    "ft.info",
+                    "ft.search",
+                    "ft.aggregate",
+                    "ft.create",
+                    "ft.dropindex");
+
+    Route route() {
+        return Route.get(
+                        PATH,
+                        "showRights",
+                        "Rights",
+                        Right.READ,
+                        "Lists the `commands` whose rights these requests need, as far as the user"
+                                + " has them.",
+                        this::answer)
+                .with(ObjectName.BUCKET, "string", "Only the rights in this bucket.")
+                .with(ObjectName.KEY, "string", "Only the rights to this key.");
+    }
+
+    private Reply answer(Call call) {
+        var user = gate.activeUser(call);
+        var bucket = call.firstBytes(ObjectName.BUCKET);
+        var key = call.bytes(ObjectName.KEY).stream().findFirst();
+        var isOpen = !bucket.equals(Users.BUCKET);
+        var isWritable = isOpen && !StarterData.isIn(bucket);
+        var body = Json.object().put("reads_all_keys", user.mayReadAllKeys());
+        var commands = body.putArray("commands");
+        WITHOUT_KEYS.stream()
+                .filter(command -> user.denies(Access.of(command, List.of())).isEmpty())
+                .forEach(commands::add);
+        READING.stream()
+                .filter(command -> isOpen && mayUse(user, command, key, false))
+                .forEach(commands::add);
+        WRITING.stream()
+                .filter(command -> isWritable && mayUse(user, command, key, true))
+                .forEach(commands::add);
+        return Reply.json(body);
+    }
+
+    /// @param key empty for any key
+    private static boolean mayUse(User user, String command, Optional<Bytes> key, boolean writes) {
+        if (key.isEmpty()) {
+            return writes ? user.mayWriteSomeKey(command) : !user.readPatterns(command).isEmpty();
+        }
+        return user.denies(Access.of(command, List.of(new KeyUse(key.get(), !writes, writes))))
+                .isEmpty();
+    }
+}
