@@ -56,12 +56,12 @@ record ElementChoice(int offset, int most, String text) {
             return ObjectName.json(key, state);
         }
         var size = Extent.elements(state);
-        var json = ObjectName.json(key);
+        var json = ObjectName.json(key).putNull("value").put("size", size);
         var slicer = text.isEmpty() ? slicer(state) : null;
         if (size == 0 || key.type().hasJsonValues()) {
             json.set("value", ValueJson.of(key.type(), state));
         } else if (slicer == null) {
-            scan(state, size, json);
+            scan(state, json);
         } else {
             var from = (int) Math.min(offset, size);
             var to = (int) Math.min((long) from + most, size);
@@ -69,7 +69,7 @@ record ElementChoice(int offset, int most, String text) {
                     Price.REPLY_OBJECT, 1, Extent.ofValue(state) / size * (to - from));
             json.set("value", ValueJson.of(slicer.slice(from, to), most));
         }
-        return json.put("size", size);
+        return json;
     }
 
     /// Reads the elements with indexes from `from` up to `to`, in the form of [Crdt#value()].
@@ -93,7 +93,7 @@ record ElementChoice(int offset, int most, String text) {
         return scores;
     }
 
-    private void scan(Crdt<?, ?, ?> state, long size, ObjectNode json) {
+    private void scan(Crdt<?, ?, ?> state, ObjectNode json) {
         var scan = new Scan();
         var value =
                 switch (read(state)) {
@@ -103,8 +103,10 @@ record ElementChoice(int offset, int most, String text) {
                     case Object whole -> whole;
                 };
         json.set("value", ValueJson.of(value, most));
-        // A name with objects of several types counts once.
-        if (!text.isEmpty() || value instanceof SortedMap<?, ?> && scan.matches != size) {
+        if (value instanceof SortedMap<?, ?>) {
+            json.put("size", scan.seen);
+        }
+        if (!text.isEmpty()) {
             json.put("matches", scan.matches);
         }
         if (state instanceof Sequence) {
@@ -138,12 +140,11 @@ record ElementChoice(int offset, int most, String text) {
     /// One pass over the elements of a value.
     private final class Scan {
 
+        int seen;
         int matches;
 
         /// The places of the chosen elements in the whole value.
         final List<Integer> indexes = new ArrayList<>();
-
-        private int seen;
 
         private boolean takes(Object element) {
             var index = seen++;

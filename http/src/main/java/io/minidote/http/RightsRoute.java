@@ -7,12 +7,14 @@ import io.minidote.doors.users.StarterData;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.Users;
 import io.minidote.http.Route.Right;
+import io.minidote.replica.ReplicaAccess;
+import io.minidote.scope.KeySelector;
 import java.util.List;
 import java.util.Optional;
 
 /// Tells a user its rights, so that a client can leave out the requests that would be denied. Unlike
 /// a denial, the question adds nothing to `ACL LOG`.
-record RightsRoute(Gate gate) {
+record RightsRoute(ReplicaAccess replica, Gate gate) {
 
     static final String PATH = "/v1/rights";
 
@@ -43,7 +45,7 @@ record RightsRoute(Gate gate) {
                         "Rights",
                         Right.READ,
                         "Lists the `commands` whose rights these requests need, as far as the user"
-                                + " has them.",
+                                + " has them. At an edge, its `scope` limits them.",
                         this::answer)
                 .with(ObjectName.BUCKET, "string", "Only the rights in this bucket.")
                 .with(ObjectName.KEY, "string", "Only the rights to this key.");
@@ -53,9 +55,15 @@ record RightsRoute(Gate gate) {
         var user = gate.activeUser(call);
         var bucket = call.firstBytes(ObjectName.BUCKET);
         var key = call.bytes(ObjectName.KEY).stream().findFirst();
-        var isOpen = !bucket.equals(Users.BUCKET);
-        var isWritable = isOpen && !StarterData.isIn(bucket);
+        var scope = replica.scope();
+        var isOpen =
+                !bucket.equals(Users.BUCKET) && (scope.isAll() || reaches(scope.readable(), call));
+        var isWritable =
+                isOpen && !StarterData.isIn(bucket) && (scope.isAll() || reaches(scope.writable(), call));
         var body = Json.object().put("reads_all_keys", user.mayReadAllKeys());
+        if (!scope.isAll()) {
+            body.put("scope", scope.toString());
+        }
         var commands = body.putArray("commands");
         WITHOUT_KEYS.stream()
                 .filter(command -> user.denies(Access.of(command, List.of())).isEmpty())
@@ -67,6 +75,14 @@ record RightsRoute(Gate gate) {
                 .filter(command -> isWritable && mayUse(user, command, key, true))
                 .forEach(commands::add);
         return Reply.json(body);
+    }
+
+    /// Whether a part of an edge's scope has the bucket and the key, as far as the request names them.
+    private static boolean reaches(List<KeySelector> selectors, Call call) {
+        return selectors.stream()
+                .anyMatch(each ->
+                        call.bytes(ObjectName.BUCKET).stream().allMatch(each.bucket()::matches)
+                                && call.bytes(ObjectName.KEY).stream().allMatch(each.key()::matches));
     }
 
     /// @param key empty for any key

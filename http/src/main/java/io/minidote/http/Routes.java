@@ -27,7 +27,7 @@ final class Routes {
         routes.addAll(new LifetimeRoutes(backend, replica).routes());
         var consoles = Origins.canonical(options.consoles());
         routes.addAll(new NodeRoutes(backend, gate, pulse, consoles).routes());
-        routes.add(new RightsRoute(gate).route());
+        routes.add(new RightsRoute(backend.replica(), gate).route());
         routes.addAll(new ClientRoutes(backend, gate).routes());
         routes.addAll(new CommandRoutes(backend).routes());
         routes.add(new Metrics(backend, gate, http, options.version()).route());

@@ -161,6 +161,7 @@ class ConsoleLoginTest {
         logIn("", "reader", "");
         browser.click("[data-key='key session'] a");
         browser.awaitTexts(".object tr:first-child td", "a", "1", "in 2\u202fh", "");
+        browser.awaitTexts(".object .type", "hash · 3 elements");
         first.client(expire("b", 1)).close();
         browser.awaitTexts(".object td:first-child", "a", "c");
         browser.awaitTexts("main :is(button, .button, textarea, summary)");

@@ -15,6 +15,7 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.node.report.ShardReport;
+import io.minidote.scope.FirstGrants;
 import io.minidote.shard.Shard;
 import io.minidote.shard.Slots;
 import io.minidote.state.StrongRule;
@@ -219,7 +220,7 @@ class ConsoleTest {
             browser.awaitTexts(AGREEMENT, "all agree");
             cluster.stop(2);
             browser.awaitTexts(".edges :is(h3, button)", "Offline");
-            browser.awaitTexts(AGREEMENT + ".quiet", "2 of 3 agree");
+            browser.awaitTexts(AGREEMENT + ".quiet", "the 2 shown agree");
             browser.awaitElement("#nodes [title$='the edge shop is offline'] .off");
 
             cluster.stop(1);
@@ -230,6 +231,28 @@ class ConsoleTest {
             cluster.stop(0);
             browser.awaitPart(".advice", "This node does not answer");
             browser.awaitTexts("main .card, .dot:not(.bad, .off)");
+            show("/");
+        }
+    }
+
+    @Test
+    void aScopedEdgeShowsItsScopeAndOffersNothingOutside() throws IOException {
+        var grants = FirstGrants.parse("shop write shop:* read product:*");
+        var configuration = Configuration.defaults().with(Setting.EDGE_GRANTS, grants);
+        var all = Minidote.inMemory(List.of("hub"), List.of("shop"), configuration);
+        all.getFirst().string("0", "product:1").assign("tea");
+        try (var cluster = Cluster.of(all)) {
+            browser.open(cluster.console(0));
+            browser.awaitTexts(".edges .scope", "write shop:*, read product:*");
+            browser.awaitPart("[data-key=replicas]", "outside the scope of shop");
+            browser.await(VALUES, "none");
+
+            browser.open(URI.create(cluster.console(1) + "/#/data/0/product:1"));
+            browser.awaitPart(".keys", "only its scope: write shop:*");
+            browser.awaitTexts(".object :is(.value, button), #delete", "tea");
+            browser.evaluate("location.hash = '#/data/0/other'");
+            browser.awaitPart("[role=alert]", "The scope of this edge is");
+            assertThat(browser.errors).noneMatch(error -> error.contains("status of 409"));
             show("/");
         }
     }
@@ -681,8 +704,8 @@ class ConsoleTest {
 
     @Test
     void concurrentValuesAndLostWritesAreShown() {
-        nodes.get(2).node().administration().run(List.of("cut", "n1"), _ -> {});
-        nodes.get(2).node().administration().run(List.of("cut", "n2"), _ -> {});
+        administer(nodes.get(2), "cut", "n1");
+        administer(nodes.get(2), "cut", "n2");
         nodes.get(0).multiValueRegister("0", "plan").assign("sea");
         nodes.get(0).register("0", "name").assign("first");
         nodes.get(2).multiValueRegister("0", "plan").assign("hills");

@@ -43,10 +43,8 @@ function* troubles(status, links) {
   if (status.copies?.shortage) {
     yield ['bad', `Writes are refused: ${status.copies.shortage}`, 'Start the other nodes, or check their disks and the network.'];
   }
-  // A member that names the same primary reaches it through another one. A cut has advice of its own.
-  const absent = status.near?.absent.filter(name => !isCutOnPurpose(short(status.replica), name, links)
-    && (links.statusOf(name) ? links.statusOf(name).near?.primary !== status.near.primary : !status.near.via));
-  if (absent?.length) {
+  const absent = unheard(status, links).filter(name => !isCutOnPurpose(short(status.replica), name, links));
+  if (absent.length) {
     yield ['warn', `The near group may have split: ${listed(absent)} not heard`,
       'Each side has a primary of its own, and may give out the same lock, id or job. Their writes merge later.'];
   }
@@ -138,6 +136,11 @@ function* troubles(status, links) {
       'New features wait until all members run this release.'];
   }
 }
+
+// The members of the near group that may have a primary of their own. A member that names the same
+// primary reaches it through another one.
+export const unheard = ({ near }, links) => near?.absent
+  .filter(name => (links.statusOf(name) ? links.statusOf(name).near?.primary !== near.primary : !near.via)) ?? [];
 
 const isCutOnPurpose = (self, name, links) => links.between(self, name).isCut && links.joins(self, name) === false;
 

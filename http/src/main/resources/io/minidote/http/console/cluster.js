@@ -1,11 +1,11 @@
 // The view of the cluster: advice, links, the lag of each member, and rates.
 
 import { h } from './dom.js';
-import { advice } from './advice.js';
+import { advice, unheard } from './advice.js';
 import { charts } from './charts.js';
 import { edgeList } from './edges.js';
 import { Links } from './links.js';
-import { cutOffButton, describe, linkButton, map } from './map.js';
+import { cutOffButton, describe, linkButton, map, WITH_BUTTONS } from './map.js';
 import { isEdge, membersOf, short } from './members.js';
 import { bytes, count, duration } from './numbers.js';
 import { Paging } from './paging.js';
@@ -31,7 +31,7 @@ export function clusterView(state) {
     h('div', { class: 'advice', 'data-key': 'advice' }, advice(status, cluster.links)),
     state.shards && shards(state.shards),
     h('div', { class: 'columns', 'data-key': 'map' },
-      siteNames(hubs).filter(Boolean).length > 1 ? siteMap(cluster)
+      hasSiteMap(hubs) ? siteMap(cluster)
         : hubs.length > 1 && hubs.length <= ON_MAP ? map(cluster, state.pulse?.link_bytes_per_second.at(-1) > 3000) : wall(cluster),
       replicasOfKey(state, all)),
     edgeList(cluster),
@@ -41,12 +41,14 @@ export function clusterView(state) {
         h('span', { class: 'quiet small' }, `as ${cluster.self} sees them; cluster ${status.cluster}`)),
       controls,
       h('div', { class: 'scroll' }, table(cluster, shown))),
-    nearGroups(status.near),
+    nearGroups(cluster),
     strongKeys(status.strong),
     matrix(hubs),
     resources(status),
   ];
 }
+
+const hasSiteMap = hubs => siteNames(hubs).filter(Boolean).length > 1;
 
 // An edge talks to one hub. The others are not down, and it knows little of them.
 const withoutIdleLink = status => hub => (status.node_role === 'edge' && hub.name !== status.uplink
@@ -71,25 +73,24 @@ function wall(cluster) {
 function table(cluster, members) {
   const { links, self } = cluster;
   const hasSites = members.some(member => member.site);
-  const hasButtons = cluster.mayCut && cluster.hubs.length > 1;
+  const hasButtons = cluster.mayCut && (hasSiteMap(cluster.hubs) || cluster.hubs.length > WITH_BUTTONS);
   return h('table', {},
     h('thead', {}, h('tr', {}, ['Member', ...(hasSites ? ['Site'] : []), 'State', 'Link'].map(name => h('th', { scope: 'col' }, name)),
-      ['Lacks', 'Lag', 'Ahead', 'Unconfirmed', 'Heard', 'Round trip', 'Catch-up', 'Sent', 'Received'].map(name => h('th', { scope: 'col', class: 'num' }, name)),
-      hasButtons && h('th', {}))),
+      hasButtons && h('th', {}),
+      ['Lacks', 'Lag', 'Ahead', 'Unconfirmed', 'Heard', 'Round trip', 'Catch-up', 'Sent', 'Received'].map(name => h('th', { scope: 'col', class: 'num' }, name)))),
     h('tbody', {}, members.map(member => h('tr', { 'data-key': member.replica ?? member.name },
       h('td', {}, h('b', {}, member.name)),
       hasSites && h('td', {}, member.site ?? ''),
       h('td', {}, member.state),
       h('td', {}, link(member, cluster)),
+      hasButtons && h('td', {}, cutOffButton(member.name, cluster, 'plain'), !member.self && linkButton(links.between(self, member.name), cluster, 'plain')),
       number(member.lacks_updates), cell(member.lag_seconds > 0 && duration(member.lag_seconds) + (member.lag_or_more ? ' +' : '')),
       number(member.ahead_updates), number(member.self ? undefined : member.unconfirmed_updates),
       cell(!member.self && member.heard_seconds_ago !== undefined && `${duration(member.heard_seconds_ago)} ago`),
       cell(member.connected && member.round_trip_seconds !== undefined && `${count(Math.round(1000 * member.round_trip_seconds))} ms`),
       cell(member.catch_up_seconds >= 1 && duration(member.catch_up_seconds)),
       cell(member.sent_bytes !== undefined && sent(member)),
-      cell(member.received_bytes !== undefined && bytes(member.received_bytes)),
-      hasButtons && h('td', { class: 'num' },
-        !member.self && linkButton(links.between(self, member.name), cluster, 'plain'), cutOffButton(member.name, cluster, 'plain'))))));
+      cell(member.received_bytes !== undefined && bytes(member.received_bytes))))));
 }
 
 const cell = content => h('td', { class: 'num' }, content || h('span', { class: 'quiet' }, '–'));
@@ -133,11 +134,12 @@ function compared(comparison) {
     + (absent.length ? `, without ${absent.map(short).join(', ')}` : '');
 }
 
-function nearGroups(near) {
+function nearGroups({ status, links }) {
+  const { near } = status;
   if (!near || (near.members.length < 2 && near.distant.length === 0)) return null;
   const primary = near.primary ? `${near.primary}${near.via ? `, reached through ${near.via}` : ''}` : 'none at the moment';
   const distant = near.distant.map(group => group.members.join(', ') + (group.primary && group.members.length > 1 ? ` with the primary ${group.primary}` : ''));
-  const missing = [...near.stopped, ...near.absent];
+  const missing = [...near.stopped, ...unheard(status, links)];
   return card('near', 'Near group', [
     ['Act as one Redis', near.members.filter(name => !missing.includes(name)).join(', ')],
     ...(missing.length ? [['Not heard', missing.join(', ')]] : []),

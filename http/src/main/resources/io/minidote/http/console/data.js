@@ -93,17 +93,20 @@ function keys(context, current) {
       place.rights.may('minidote.update') && h('a', { class: 'button', href: address(bucket), on: { click: () => setTimeout(() => document.getElementById('new-key')?.focus(), 50) } }, 'New key'),
       h('input', { id: 'search', type: 'search', value: search, placeholder: mayList ? 'Search: a text, or user:*' : 'The name of a key', 'aria-label': 'Search keys', autocomplete: 'off',
         title: 'Finds keys that contain this text, or match it as a pattern. Enter opens the key of this name.', on: { input } })),
+    place.rights.value?.scope && h('p', { class: 'quiet small wrap', 'data-key': 'edge' }, `This edge has only its scope: ${place.rights.value.scope}`),
     shards?.length > 1 && scope(shards, bucket),
     mayList ? found(context, current) : h('p', { class: 'quiet small' }, 'You may not list keys. Type the name of one, and press Enter.'),
     buckets.value?.buckets.some(each => isInternal(each.bucket)) && internalChoice(render));
 }
+
+const seesAll = rights => rights?.reads_all_keys && !rights.scope;
 
 const found = (context, current) => [
   h('ul', {}, lines(context, current)),
   list.problem ? progress(list)
     : list.isBusy && !list.isRepeated ? h('p', { class: 'quiet small' }, search ? 'Searching…' : 'Loading…')
       : list.entries.length === 0 && h('p', { class: 'quiet small' }, search || list.within.length ? 'No key matches.'
-        : context.place.rights.value?.reads_all_keys === false ? 'This bucket has no key that you may read.' : 'This bucket is empty.'),
+        : !seesAll(context.place.rights.value) ? 'This bucket has no key that you may read.' : 'This bucket is empty.'),
   list.hasMore && button('More', () => more(list, context.render), { class: 'plain', 'data-key': 'more' })];
 
 const isInternal = bucket => text(bucket).startsWith('minidote:');

@@ -2,20 +2,24 @@
 
 import { h } from './dom.js';
 import { singleButton } from './controls.js';
-import { listed, short } from './members.js';
+import { isOnline, isScoped, listed, short } from './members.js';
 import { count, duration } from './numbers.js';
 import { Paging } from './paging.js';
 
 const paging = new Paging('edges');
 
-// The state of an edge. Its own status is the latest news of it. Without that, the hub with the latest contact counts.
+// The state of an edge. Its own status is the latest news of it. Without that, the hub with the
+// latest contact names the uplink, and the uplink knows whether their link still works.
 export function contact(edge, links) {
   const own = links.statusOf(edge.name);
   const age = ({ contact_seconds_ago: ago }) => ago ?? Number.MAX_VALUE;
-  const atHubs = links.statuses.map(status => status.members.find(each => each.replica === edge.replica)).filter(each => each?.online !== undefined);
-  const { online, uplink, contact_seconds_ago: ago, unsent_updates: unsent } = own ?? atHubs.sort((a, b) => age(a) - age(b))[0] ?? {};
+  const at = status => status.members.find(each => each.replica === edge.replica);
+  const [latest] = links.statuses.map(at).filter(each => each?.online !== undefined).sort((a, b) => age(a) - age(b));
+  const { online, uplink, contact_seconds_ago: ago, unsent_updates: unsent } = own ?? latest ?? {};
+  const hub = !own && links.statusOf(uplink);
   const cuts = links.of(edge.name).filter(link => link.isCut);
-  return { ...edge, online: online && !cuts.some(link => link.b === uplink), uplink, ago, unsent, cuts };
+  const { scope } = [own, ...links.statuses.filter(status => status.node_role !== 'edge')].filter(Boolean).map(at).find(Boolean) ?? {};
+  return { ...edge, scope, online: online && !cuts.some(link => link.b === uplink) && (!hub || isOnline(at(hub) ?? latest, hub)), uplink, ago, unsent, cuts };
 }
 
 function tile(edge, { links, mayCut }) {
@@ -29,7 +33,8 @@ function tile(edge, { links, mayCut }) {
     h('span', { class: `dot ${edge.online ? '' : 'off'}` }), h('b', {}, edge.name),
     h('span', { class: 'quiet small' }, facts.filter(Boolean).join(' · ')),
     mayCut && [edge.online && own.every(links.canCut) && button('Take offline', 'cut', `${edge.name} is cut off.`),
-      edge.cuts.length > 0 && button(isCutOff ? 'Bring online' : 'Heal', 'heal', `The links of ${edge.name} are healed.`)]);
+      edge.cuts.length > 0 && button(isCutOff ? 'Bring online' : 'Heal', 'heal', `The links of ${edge.name} are healed.`)],
+    isScoped(edge) && h('span', { class: 'scope mono quiet' }, edge.scope));
 }
 
 export function edgeList(cluster) {

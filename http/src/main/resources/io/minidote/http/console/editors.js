@@ -125,6 +125,6 @@ function map({ type, value: fields }, { act }) {
   return table(['Field', ...hasTypes ? ['Type'] : [], 'Value', ...hasEnds ? ['Expires'] : [], ''], lines.map(({ name, of, value, end }) => line(`${text(name)} ${of}`,
     cell(name), hasTypes && h('td', { class: 'type' }, of),
     h('td', { class: 'mono wrap' }, text(value), mayHaveMore(value) && h('div', { class: 'quiet small' }, `At most ${PAGE} elements are shown.`)),
-    hasEnds && h('td', { class: end ? 'warn' : 'quiet', title: end && moment(end) }, end ? expiry(end) : 'never'),
+    hasEnds && h('td', { class: end ? 'warn' : 'quiet', title: end && moment(end) }, end ? expiry(end) : '–'),
     last(act && type === 'map_rr' && removal(text(name), () => act({ remove: [name, of] }))))));
 }

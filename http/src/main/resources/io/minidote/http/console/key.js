@@ -10,7 +10,7 @@ import { editor, expiry, withoutContent } from './editors.js';
 import { address, KEY, LiveKey } from './livekey.js';
 import { exact, moment } from './numbers.js';
 import { PAGE, Paging } from './paging.js';
-import { Rights } from './rights.js';
+import { Rights, withinScope } from './rights.js';
 import { typeName } from './types.js';
 
 const SECONDS = { seconds: 1, minutes: 60, hours: 3600, days: 86400 };
@@ -62,7 +62,7 @@ export function keyView(context, key) {
       h('span', { class: 'right row' },
         mayDelete && button('Delete', () => remove(own, context.reload), { id: 'delete', class: 'plain' }),
         h('a', { id: 'close', class: 'small', href: address(name.bucket) }, 'Close'))),
-    !content && rights.value ? h('p', { class: 'quiet', role: 'alert' }, 'You may not read this key.') : progress(content ?? rights),
+    !content && rights.value ? h('p', { class: 'quiet', role: 'alert' }, 'You may not read this key.', withinScope(rights.value)) : progress(content ?? rights),
     objects && contentView(own, context));
 }
 
@@ -75,7 +75,7 @@ function contentView(own, { types, render }) {
   const drafted = draftsIn(own.address);
   const gone = types.filter(({ name }) => drafted.has(name) && !objects.some(each => each.type === name)).map(({ name }) => withoutContent(name));
   return [
-    objects.length === 0 && h('p', { class: 'quiet', 'data-key': 'nothing' }, 'This key holds nothing.'),
+    objects.length + gone.length === 0 && h('p', { class: 'quiet', 'data-key': 'nothing' }, 'This key holds nothing.'),
     objects.length > 1 && h('p', { class: 'conflict', 'data-key': 'several' }, 'This key has objects of several types. All are kept; Redis commands see one of them.'),
     paging.controls(sizes, content.read),
     [...objects, ...gone].map(object => objectView({ ...object, offset }, types.find(each => each.name === object.type), {
@@ -154,7 +154,7 @@ function objectView(object, type, page) {
     forgetEdit(page.address);
     page.render();
   };
-  return h('div', { class: 'object', 'data-key': object.type },
+  return h('div', { class: `object ${object.isGone ? 'gone' : ''}`, 'data-key': object.type },
     object.isGone && h('p', { class: 'conflict row', role: 'alert', 'data-key': 'gone' },
       h('span', { class: 'wide' }, `This ${typeName(object.type)} was deleted or has expired. Your draft is not saved.`), button('Discard', discard, { id: 'discard' })),
     h('p', { class: 'type', title: type && `${type.name}: ${type.meaning}` }, typeName(object.type), object.size > 0 && ` · ${exact(object.size)} ${noun}`),

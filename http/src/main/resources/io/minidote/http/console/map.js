@@ -4,8 +4,8 @@ import { h } from './dom.js';
 import { singleButton } from './controls.js';
 import { count, duration } from './numbers.js';
 
-// Above this number of hubs, the map has no room for buttons. The table of members has them too.
-const WITH_BUTTONS = 5;
+// Above this number of hubs, the map has no room for buttons. The table of members then has them.
+export const WITH_BUTTONS = 5;
 
 // The state of a hub as this node sees it: a few words, and their color.
 export function describe(hub, { status, self, links }) {
@@ -28,7 +28,7 @@ export function primaryMark({ name }, { status, links }) {
 }
 
 export function linkButton(link, { links, mayCut }, style = '') {
-  if (!mayCut || !links.canCut(link)) return null;
+  if (!mayCut || !links.canCut(link) || (link.up === false && !link.isCut)) return null;
   const [verb, done] = link.isCut ? ['Heal', 'healed'] : ['Cut', 'cut'];
   const name = `link of ${link.a} and ${link.b}`;
   return singleButton(`${verb} link`, () => links[link.isCut ? 'heal' : 'cut']([link], `The ${name} is ${done}.`),
@@ -38,7 +38,7 @@ export function linkButton(link, { links, mayCut }, style = '') {
 // Cuts or heals all links of a hub to the others.
 export function cutOffButton(name, { links, mayCut }, style = '') {
   const own = links.of(name);
-  if (!mayCut || !own.every(links.canCut)) return null;
+  if (!mayCut || !own.every(links.canCut) || (own.every(link => link.up === false) && !links.isCutOff(name))) return null;
   return links.isCutOff(name)
     ? singleButton('Reconnect', () => links.heal(own, `The links of ${name} are healed.`), { class: `${style} cut`, 'aria-label': `Reconnect ${name}` })
     : singleButton('Cut off', () => links.cut(own, `${name} is cut off.`), { class: style, 'aria-label': `Cut off ${name}` });

@@ -5,7 +5,14 @@ export const short = replica => replica.split('#')[0];
 
 export const isEdge = member => member.role === 'edge';
 
+// An edge that has only a part of the data. The status of an edge gives other edges the scope `nothing`.
+export const isScoped = member => member.scope !== undefined && member.scope !== 'all';
+
 export const isPresent = member => !['retired', 'left', 'forgotten', 'expelled'].includes(member.state);
+
+// Whether an edge is online, according to a hub's status; undefined in that of an edge. A hub
+// counts an edge as online for some seconds after their link has ended.
+export const isOnline = (edge, status) => edge.online && !(edge.uplink === short(status.replica) && edge.connected === false);
 
 // Numeric order: n2 precedes n10.
 export const byName = new Intl.Collator('en', { numeric: true }).compare;

@@ -6,7 +6,7 @@ import { text } from './bytes.js';
 import { confirmed, field, form } from './controls.js';
 import { entry, isIntended } from './editors.js';
 import { address, KEY } from './livekey.js';
-import { rightsTo } from './rights.js';
+import { rightsTo, withinScope } from './rights.js';
 import { otherOwner } from './shards.js';
 import { bothNames, typeName } from './types.js';
 
@@ -51,8 +51,9 @@ async function create(name, type, operation, reload) {
 // Asks if the name is in use. Returns false if the user cancels.
 async function typesToReplace(name) {
   const key = text(name.key);
-  const { commands } = await rightsTo(name);
-  if (!commands.includes('minidote.update')) throw new Error(`You may not write ${key}.`);
+  const rights = await rightsTo(name);
+  const { commands } = rights;
+  if (!commands.includes('minidote.update')) throw new Error(`You may not write ${key}.${withinScope(rights)}`);
   if (!commands.includes('minidote.read')) {
     return await confirmed(`Write to ${key}?`, 'You may not read this key. If it exists, its value changes.', 'Write') && [];
   }

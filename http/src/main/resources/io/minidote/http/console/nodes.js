@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { ask, Reading } from './api.js';
-import { byName, isEdge, isPresent, short } from './members.js';
+import { byName, isEdge, isOnline, isPresent, short } from './members.js';
 import { ownShard } from './shards.js';
 
 // Maximum number of other nodes that are asked in one round. A larger cluster is asked in turns.
@@ -73,7 +73,7 @@ function condition({ node, name, status, problem }, own) {
   if (!own || own.node_role === 'edge') return ['off', problem.message];
   // Without a status, the address may be that of any member.
   const absent = own.members.filter(member => !member.self && isPresent(member) && !member.cut_off && (!status || member.name === name)
-    && (isEdge(member) ? member.online === false : member.connected === false));
+    && (isEdge(member) ? isOnline(member, own) === false : member.connected === false));
   if (absent.some(member => !isEdge(member))) return ['bad', problem.message];
   if (absent.length) return ['off', `${problem.message}; ${absent.length > 1 ? 'some edges are' : `the edge ${absent[0].name} is`} offline`];
   return ['off', status ? problem.message : `This browser gets ${problem.message}. If that node runs, its http.consoles must list ${location.origin}.`];

@@ -5,7 +5,7 @@ import { update } from './api.js';
 import { text } from './bytes.js';
 import { button, field, form } from './controls.js';
 import { address, LiveKey } from './livekey.js';
-import { byName, short, subject } from './members.js';
+import { byName, isScoped, listed, short, subject } from './members.js';
 import { count } from './numbers.js';
 import { PAGE } from './paging.js';
 import { Rights } from './rights.js';
@@ -13,7 +13,9 @@ import { otherOwner, ownerNote, ownKey } from './shards.js';
 import { typeName } from './types.js';
 
 let key = localStorage.getItem('key') || null;
-let rights;
+
+// The rights to the key at this node, and at each scoped edge by its address. Other nodes have the same as this one.
+const rightsAt = new Map();
 
 // For each second, the values by the addresses of the nodes.
 const past = [];
@@ -31,16 +33,19 @@ export function replicasOfKey(state, members) {
   const isTrial = Boolean(state.pulse?.test_faults);
   if (isTrial) key ??= ownKey(state.shards, 'visits');
   const owner = key !== null && otherOwner(state.shards, key);
-  if (key !== null) (rights ??= new Rights({ bucket: '0', key }, state.render)).look();
-  const nodes = (!owner && rights?.may('minidote.read') ? [...state.nodes] : []).slice(0, MOST)
-    .map(([node, status]) => ({ node, name: short(status.replica) })).sort((a, b) => byName(a.name, b.name));
+  const asked = (owner || key === null ? [] : [...state.nodes]).slice(0, MOST)
+    .map(([node, status]) => ({ node, name: short(status.replica), rights: rightsOf(status.members.some(each => each.self && isScoped(each)) ? node : '', state.render) }))
+    .sort((a, b) => byName(a.name, b.name));
+  const nodes = asked.filter(each => each.rights.may('minidote.read'));
+  const outside = asked.filter(({ rights }) => rights.value?.scope && !rights.may('minidote.read')).map(each => each.name);
+  const own = asked.find(each => each.node === '')?.rights;
   [...shown.keys()].filter(node => !nodes.some(each => each.node === node)).forEach(unwatch);
-  const sides = nodes.map(each => ({ ...each, ...watch(each.node, state.renderSoon) }));
+  const sides = nodes.map(each => ({ ...each, ...watch(each, state.renderSoon) }));
   remember(sides);
   const read = sides.filter(side => side.objects);
   const differ = new Set(read.map(side => side.content)).size > 1;
-  const unread = members.map(member => member.name).filter(name => !read.some(side => side.name === name));
-  const isLoading = sides.some(side => !side.objects && !side.problem);
+  const unread = members.map(member => member.name).filter(name => !outside.includes(name) && !read.some(side => side.name === name));
+  const isLoading = asked.some(({ rights }) => !rights.value && !rights.problem) || sides.some(side => !side.objects && !side.problem);
   return h('section', { class: 'card', 'data-key': 'replicas' },
     h('div', { class: 'head' },
       h('h2', {}, members.length < 2 ? 'One key, live' : 'One key at each replica'),
@@ -53,19 +58,26 @@ export function replicasOfKey(state, members) {
       h('div', { class: `side ${differ && side.objects ? 'differs' : ''}`, 'data-key': side.name },
         h('span', { class: 'quiet small' }, sides.length > 1 && h('span', { class: `dot color${i % 5}` }), ' ', side.name),
         h('output', { class: side.number === undefined && side.objects?.length ? 'text' : '', title: side.said }, side.said),
-        isTrial && rights.may('minidote.update') && button('+1', () => add(side.node), { 'aria-label': `Add 1 at ${side.name}` })))),
+        isTrial && side.rights.may('minidote.update') && button('+1', () => add(side.node), { 'aria-label': `Add 1 at ${side.name}` })))),
     owner && ownerNote(owner, key, address('0', key)),
-    rights?.value && !rights.may('minidote.read') && h('p', { class: 'quiet small' }, `You may not read ${text(key)}.`),
+    own?.value && !own.value.scope && !own.may('minidote.read') && h('p', { class: 'quiet small' }, `You may not read ${text(key)}.`),
+    outside.length > 0 && h('p', { class: 'quiet small note' }, `This key is outside the scope of ${listed(outside)}.`),
     sides.filter(side => side.problem).map(({ name, problem }) => h('p', { class: 'conflict' }, `${name}: ${problem.message}`)),
     race(sides),
     state.pulse?.consoles.length === 0 ? members.length > 1 && h('p', { class: 'quiet small note' }, 'Set http.consoles to see other nodes here as well.')
       : sides.length > 0 && unread.length > 0 && !isLoading && h('p', { class: 'quiet small note' }, `${subject(unread)} not read, and may have another value.`));
 }
 
+function rightsOf(node, render) {
+  if (!rightsAt.has(node)) rightsAt.set(node, new Rights({ bucket: '0', key }, render, node));
+  rightsAt.get(node).look();
+  return rightsAt.get(node);
+}
+
 // Only a comparison of all replicas and all elements is green.
 function verdict(read, differ, unread) {
   const isWhole = read.every(side => side.objects.every(object => object.size <= PAGE));
-  const who = unread.length ? `${read.length} of ${read.length + unread.length}` : 'all';
+  const who = unread.length ? `the ${read.length} shown` : 'all';
   const [color, said] = differ ? ['warn', 'they differ']
     : [isWhole && unread.length === 0 ? 'good' : 'quiet', `${who} agree${isWhole ? '' : ` on the size and the first ${PAGE} elements`}`];
   return h('span', { class: `small ${color}`, role: 'status' }, said);
@@ -74,7 +86,7 @@ function verdict(read, differ, unread) {
 const isScalar = ({ size, value }) => size === 0 && (typeof value !== 'object' || value?.base64 !== undefined);
 
 // What a node has: its `objects`, their `content` for comparing, a few words, and perhaps a `number`.
-function watch(node, render) {
+function watch({ node, rights }, render) {
   if (!shown.has(node)) shown.set(node, new LiveKey({ node, bucket: '0', key }, rights, () => ({ elements: PAGE }), render));
   const { problem, value } = shown.get(node).look();
   if (problem || !value) return { problem, said: problem ? '?' : '…' };
@@ -115,7 +127,7 @@ function race(sides) {
 function choose(next, render) {
   past.length = 0;
   key = next;
-  rights = undefined;
+  rightsAt.clear();
   localStorage.setItem('key', key);
   leaveReplicas();
   render();

@@ -6,11 +6,14 @@ import { ask, path, Reading } from './api.js';
 const REFRESH = 2500;
 
 // `place` may have a bucket and a key. Without a key, a right to any key counts.
-export const rightsTo = place => ask(path('/v1/rights', place));
+export const rightsTo = (place, node) => ask(path('/v1/rights', place), { node });
+
+// Adds the scope of an edge to the reason for a refusal.
+export const withinScope = rights => (rights?.scope ? ` The scope of this edge is: ${rights.scope}.` : '');
 
 export class Rights extends Reading {
-  constructor(place, render) {
-    super(() => rightsTo(place), render);
+  constructor(place, render, node) {
+    super(() => rightsTo(place, node), render);
   }
 
   look() {
