@@ -36,7 +36,7 @@ final class ClientRoutes {
                                 "Lists the clients of this node's Redis port, the oldest first.",
                                 this::clients)
                         .with(COUNT, "integer", "Maximum number of clients; 500 unless set.")
-.with("offset", "integer", "The number of clients to skip.")
+                        .with("offset", "integer", "The number of clients to skip.")
                         .with(
                                 "contains",
                                 "string",

@@ -116,12 +116,13 @@ record ElementChoice(int offset, int most, String text) {
 
     private Object read(Crdt<?, ?, ?> state) {
         if (state instanceof Sequence list) {
-            RequestMemory.takeForReply(
-                    Price.REPLY_OBJECT, 1, Extent.ofValue(state, most));
+            RequestMemory.takeForReply(Price.REPLY_OBJECT, 1, Extent.ofValue(state, most));
             return list.view();
         }
         var needed =
-                text.isEmpty() ? (int) Math.min((long) offset + most, ValueJson.ALL) : ValueJson.ALL;
+                text.isEmpty()
+                        ? (int) Math.min((long) offset + most, ValueJson.ALL)
+                        : ValueJson.ALL;
         RequestMemory.takeForReply(Price.REPLY_OBJECT, 1, Extent.ofValue(state, needed));
         return state.value(needed);
     }

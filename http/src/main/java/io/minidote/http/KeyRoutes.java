@@ -69,13 +69,18 @@ final class KeyRoutes {
                         .with("prefix", "string", "Only keys with this prefix.")
                         .with("contains", "string", "Only keys that contain this.")
                         .with("match", "string", "Only keys that match this pattern, as in SCAN.")
-.with("search", "string", "Only keys that contain this, or match it as a pattern.")
+                        .with(
+                                "search",
+                                "string",
+                                "Only keys that contain this, or match it as a pattern.")
                         .with(
                                 "delimiter",
                                 "string",
                                 "Keys with this after `prefix` are counted in `groups`, by their"
                                         + " beginning."),
-                ElementChoice.offeredBy(Route.get("/v1/keys/{bucket}/{key}",
+                ElementChoice.offeredBy(
+                        Route.get(
+                                "/v1/keys/{bucket}/{key}",
                                 "showKey",
                                 "KeyContent",
                                 Right.READ,

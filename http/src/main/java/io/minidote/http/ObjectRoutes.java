@@ -22,17 +22,18 @@ final class ObjectRoutes {
 
     List<Route> routes() {
         return List.of(
-ElementChoice.offeredBy(Route.get(
-                                OBJECT,
-                                "readObject",
-                                "Object",
-                                Right.READ,
-                                "Returns the value of an object.",
-                                this::read)
-                        .with(
-                                ReplicaRequests.AT,
-                                "string",
-                                "An earlier moment: a time, such as 2026-01-31T08:30:00Z, or a clock.")),
+                ElementChoice.offeredBy(
+                        Route.get(
+                                        OBJECT,
+                                        "readObject",
+                                        "Object",
+                                        Right.READ,
+                                        "Returns the value of an object.",
+                                        this::read)
+                                .with(
+                                        ReplicaRequests.AT,
+                                        "string",
+                                        "An earlier moment: a time, such as 2026-01-31T08:30:00Z, or a clock.")),
                 Route.post(
                         OBJECT,
                         "updateObject",

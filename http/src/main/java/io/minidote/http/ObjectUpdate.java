@@ -261,8 +261,7 @@ final class ObjectUpdate {
 
     private byte[] print(List<Crdt<?, ?, ?>> after) {
         if (form == Form.VALUE) {
-            return Json.write(
-                    ValueJson.of(keys.getFirst().type(), after.getFirst()));
+            return Json.write(ValueJson.of(keys.getFirst().type(), after.getFirst()));
         }
         var objects = Json.array();
         for (var i = 0; i < keys.size(); i++) {

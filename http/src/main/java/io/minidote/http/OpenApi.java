@@ -233,7 +233,7 @@ final class OpenApi {
                         "Clients",
                         "SlowCommands",
                         "Rights",
-"Pulse")) {
+                        "Pulse")) {
             schemas.putObject(free).put(TYPE, "object");
         }
         var problem =

@@ -32,7 +32,7 @@ final class Pages {
                     script("login"),
                     script("nodes"),
                     script("key"),
-script("livekey"),
+                    script("livekey"),
                     script("newkey"),
                     script("clients"),
                     script("commands"),
@@ -49,13 +49,13 @@ script("livekey"),
                     script("keyboard"),
                     script("search"),
                     script("lost"),
-script("rights"),
-script("drafts"),
-script("paging"),
-script("members"),
-script("links"),
-script("map"),
-script("charts"));
+                    script("rights"),
+                    script("drafts"),
+                    script("paging"),
+                    script("members"),
+                    script("links"),
+                    script("map"),
+                    script("charts"));
 
     private static File script(String name) {
         return new File("/" + name + ".js", name + ".js", SCRIPT);

@@ -12,8 +12,8 @@ import io.minidote.scope.KeySelector;
 import java.util.List;
 import java.util.Optional;
 
-/// Tells a user its rights, so that a client can leave out the requests that would be denied. Unlike
-/// a denial, the question adds nothing to `ACL LOG`.
+/// Tells a user its rights, so that a client can leave out the requests that would be denied.
+/// Unlike a denial, the question adds nothing to `ACL LOG`.
 record RightsRoute(ReplicaAccess replica, Gate gate) {
 
     static final String PATH = "/v1/rights";
@@ -59,7 +59,9 @@ record RightsRoute(ReplicaAccess replica, Gate gate) {
         var isOpen =
                 !bucket.equals(Users.BUCKET) && (scope.isAll() || reaches(scope.readable(), call));
         var isWritable =
-                isOpen && !StarterData.isIn(bucket) && (scope.isAll() || reaches(scope.writable(), call));
+                isOpen
+                        && !StarterData.isIn(bucket)
+                        && (scope.isAll() || reaches(scope.writable(), call));
         var body = Json.object().put("reads_all_keys", user.mayReadAllKeys());
         if (!scope.isAll()) {
             body.put("scope", scope.toString());
@@ -77,12 +79,14 @@ record RightsRoute(ReplicaAccess replica, Gate gate) {
         return Reply.json(body);
     }
 
-    /// Whether a part of an edge's scope has the bucket and the key, as far as the request names them.
+    /// Whether a part of an edge's scope has the bucket and the key, as far as the request names
+    /// them.
     private static boolean reaches(List<KeySelector> selectors, Call call) {
         return selectors.stream()
                 .anyMatch(each ->
                         call.bytes(ObjectName.BUCKET).stream().allMatch(each.bucket()::matches)
-                                && call.bytes(ObjectName.KEY).stream().allMatch(each.key()::matches));
+                                && call.bytes(ObjectName.KEY).stream()
+                                        .allMatch(each.key()::matches));
     }
 
     /// @param key empty for any key

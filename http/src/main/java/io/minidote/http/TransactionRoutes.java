@@ -44,7 +44,9 @@ final class TransactionRoutes {
                         Right.READ,
                         "Begins a transaction that reads first and updates later. Its reads see the data as it was at its start.",
                         this::begin),
-                ElementChoice.offeredBy(Route.post(ONE + "/read",
+                ElementChoice.offeredBy(
+                        Route.post(
+                                ONE + "/read",
                                 "readInTransaction",
                                 "Reading",
                                 "Objects",
@@ -111,10 +113,7 @@ final class TransactionRoutes {
         var objects = ObjectRoutes.keys(json, "objects");
         var _ = replica.viewOf(objects, call, ""); // checks the present rights
         try {
-            return ObjectRoutes.objects(
-                    transaction.view(),
-                    objects,
-                    ElementChoice.of(call));
+            return ObjectRoutes.objects(transaction.view(), objects, ElementChoice.of(call));
         } catch (TakenBack _) {
             open.remove(id.text());
             throw notOpen(id);

@@ -341,7 +341,9 @@ class ConsoleDataTest {
         browser.awaitTexts(".query td", "item:1", "name <img src=x> lamp");
 
         Search.open(web.node(0)).create("another", "first", "SCHEMA", "name", "TEXT");
-        List.of(2, 3, 4).forEach(i -> web.node(0).map("shop", "item:" + i).string("name").assign("lamp " + i));
+        List.of(2, 3, 4)
+                .forEach(i ->
+                        web.node(0).map("shop", "item:" + i).string("name").assign("lamp " + i));
         browser.awaitTexts(".query option", "another/first", "shop/items");
         browser.fill(".query [name=options]", "SORTBY name limit 1 2");
         show("shop");

@@ -155,8 +155,7 @@ class ConsoleLoginTest {
     void aReaderSeesTimesToLiveAndNoButtonThatWrites() throws IOException {
         first.client(
                         "ACL SETUSER reader on nopass %R~* +@all -info -@admin -minidote.watch",
-                        "HMSET session a 1 b 2 c 3",
-                        expire("a", 7_300_000))
+                        "HMSET session a 1 b 2 c 3", expire("a", 7_300_000))
                 .close();
         logIn("", "reader", "");
         browser.click("[data-key='key session'] a");

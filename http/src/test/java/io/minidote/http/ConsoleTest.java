@@ -67,7 +67,12 @@ class ConsoleTest {
         shared = Cluster.of(nodes);
         if (TAKES_PICTURE) {
             for (var node : nodes) {
-                redisDoors.add(RedisDoor.open(RedisDoorOptions.at(0), node.node(), Admin.none(), NodeInfo.none()));
+                redisDoors.add(
+                        RedisDoor.open(
+                                RedisDoorOptions.at(0),
+                                node.node(),
+                                Admin.none(),
+                                NodeInfo.none()));
             }
         }
     }
@@ -403,8 +408,14 @@ class ConsoleTest {
                         })()
                         """);
         assertThat(page)
-                .contains("Act as one Redisn1, n2Not heardn3", "Primaryn2", "n4, n5 with the primary n5")
-                .contains("n2up to dateprimary", "may have split: n3", "This site has several groups");
+                .contains(
+                        "Act as one Redisn1, n2Not heardn3",
+                        "Primaryn2",
+                        "n4, n5 with the primary n5")
+                .contains(
+                        "n2up to dateprimary",
+                        "may have split: n3",
+                        "This site has several groups");
     }
 
     @Test
@@ -719,7 +730,8 @@ class ConsoleTest {
 
         show("/#/lost");
         browser.awaitTexts("tbody td:nth-child(-n + 2)", "0", "name");
-        browser.awaitPart("tbody td:nth-child(5)", browser.evaluate("new Date().getFullYear() + ''"));
+        browser.awaitPart(
+                "tbody td:nth-child(5)", browser.evaluate("new Date().getFullYear() + ''"));
         assertThat(browser.errors).isEmpty();
     }
 }

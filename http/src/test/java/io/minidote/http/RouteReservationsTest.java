@@ -126,7 +126,7 @@ class RouteReservationsTest {
                     "GET status",
                     "GET lost",
                     "GET pulse",
-"GET rights",
+                    "GET rights",
                     "POST admin",
                     "GET clients",
                     "DELETE clients/{client}",
