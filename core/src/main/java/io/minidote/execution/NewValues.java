@@ -145,7 +145,7 @@ public final class NewValues {
                         expired.add(new Expired(change.location(), change.field()));
                     }
                 });
-        return new ArrayList<>(expired);
+        return List.copyOf(expired);
     }
 
     /// The keys whose values of this replica lose against the documents of a peer's transaction.
