@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import java.util.List;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
@@ -31,6 +32,21 @@ final class SlotForm implements Form<Slot> {
         }
 
         return slot.state(0).exists() ? UNINDEXED : 0;
+    }
+
+    /// The processor overlaps only the misses of a few neighbouring rounds, so each loop is short.
+    @Override
+    public long load(List<Slot> slots) {
+        var sum = 0L;
+        for (var i = 0; i < slots.size(); i++) {
+            sum += slots.get(i).size();
+        }
+        for (var depth = 0; depth < Crdt.LOADED_DEPTHS; depth++) {
+            for (var i = 0; i < slots.size(); i++) {
+                sum += slots.get(i).state(0).load(depth);
+            }
+        }
+        return sum;
     }
 
     @Override

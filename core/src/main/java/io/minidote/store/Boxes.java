@@ -52,6 +52,10 @@ final class Boxes {
     private int[] free = new int[16];
     private int freeCount;
 
+    int size() {
+        return count - freeCount;
+    }
+
     /// For the writer; valid until its next change.
     Version newest() {
         return newest;

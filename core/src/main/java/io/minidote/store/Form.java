@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import java.util.List;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 
@@ -13,6 +14,12 @@ public interface Form<V> {
     boolean write(V value, CausalWriter out);
 
     V read(CausalReader in);
+
+    /// Reads the first parts of values that are about to be used, so that their cache misses
+    /// overlap. The result means nothing.
+    default long load(List<V> values) {
+        return 0;
+    }
 
     /// A number from 0 to 255 that a table keeps beside the bytes. It tells something about a value
     /// without decoding it.

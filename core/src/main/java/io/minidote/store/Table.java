@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import java.util.Arrays;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
@@ -26,6 +27,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// A table with no more memory stays in the processor's cache while it is used. Replaced
     /// records count: a thousand busy keys move through megabytes.
     private static final long CACHED = 256 << 10;
+
+    /// Up to this number of objects, the parts at which they begin stay in that cache, too.
+    private static final int FEW_BOXES = 128;
 
     /// Bytes that may wait for a collection before it is requested.
     private static final long MUCH = 16 << 20;
@@ -135,10 +139,15 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public void fetch(int[] wanted, int count) {
-        if (records.blocks.taken() <= CACHED) {
+        var hasManyObjects = objectWeight > CACHED && boxes.size() > FEW_BOXES;
+        if (records.blocks.taken() <= CACHED && !hasManyObjects) {
             return;
         }
+        var ofObjects = hasManyObjects ? Arrays.copyOf(wanted, count) : null;
         fetched += reader.load(wanted, count);
+        if (ofObjects != null) {
+            fetched += reader.loadObjects(ofObjects, boxes.newest());
+        }
         for (var i = 0; i < count; i++) {
             wanted[i] = records.blocks.upcoming(i); // where their next records will be written
         }

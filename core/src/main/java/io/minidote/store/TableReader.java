@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import java.util.ArrayList;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
@@ -312,6 +313,18 @@ final class TableReader<V extends Weighed> {
             wanted[i] = places.find(wanted[i]);
         }
         return sum + records.load(wanted, count);
+    }
+
+    /// The same for the values that are objects, after [#load]. For the writer.
+    long loadObjects(int[] wanted, Boxes.Version boxes) {
+        var values = new ArrayList<V>(wanted.length);
+        for (var place : wanted) {
+            var record = places.find(place);
+            if (form(record) == Records.BOXED) {
+                values.add(boxed(record, boxes));
+            }
+        }
+        return form.load(values);
     }
 
     /// Number of keys in a record.

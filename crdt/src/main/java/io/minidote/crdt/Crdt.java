@@ -72,6 +72,16 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return 0;
     }
 
+    /// The number of depths for [#load].
+    int LOADED_DEPTHS = 3;
+
+    /// Reads some of the memory that the next update is likely to need. The result means nothing.
+    ///
+    /// @param depth from 0; the memory of lesser depths was read before
+    default long load(int depth) {
+        return depth == 0 ? weight() : 0;
+    }
+
     /// The number of elements that a removal passes in a few milliseconds.
     int SOME = 1_024;
 

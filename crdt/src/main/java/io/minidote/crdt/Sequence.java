@@ -544,6 +544,11 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
     }
 
     @Override
+    public long load(int depth) {
+        return content.load(depth);
+    }
+
+    @Override
     public long weight() {
         return Weighed.object(4) + content.weight();
     }

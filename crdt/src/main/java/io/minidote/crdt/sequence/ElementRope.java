@@ -167,6 +167,11 @@ public final class ElementRope extends Rope<ElementRope> {
                         Cells.splice(cells, (int) size, (int) from, (int) to, added, more), count);
     }
 
+    /// See `Crdt.load`.
+    long load() {
+        return height == 0 ? start(size / 2) : children.length;
+    }
+
     private int start(long index) {
         return Cells.start(cells, (int) size, (int) index);
     }

@@ -90,6 +90,11 @@ public final class GappedRuns implements Weighed {
                         + (hasGap() ? Weighed.array(4L * removals.length) + removalsWeight : 0);
     }
 
+    /// See `Crdt.load`.
+    public long load(int depth) {
+        return depth == 0 ? removals.length + runs.changed() : runs.load(depth == 1);
+    }
+
     // --- reads, by the indexes that clients see
 
     public long size() {

@@ -158,6 +158,14 @@ final class PushedRuns extends RunList {
         return weight;
     }
 
+    @Override
+    long load(boolean isNear) {
+        return base.load(isNear)
+                + (isNear
+                        ? counters[0] + pushes.length + pushed.size
+                        : pushes[latest].first().counter() + pushes[latest].level(0) + pushed.load());
+    }
+
     // --- places
 
     @Override

@@ -39,6 +39,11 @@ public abstract sealed class RunList implements Weighed permits Runs, PushedRuns
     /// The rank of the last change, near which the next one is likely.
     abstract long changed();
 
+    /// See `Crdt.load`.
+    ///
+    /// @param isNear whether it reads the objects that it refers to, or those behind them
+    abstract long load(boolean isNear);
+
     abstract boolean isStable();
 
     abstract DotSet awaitsStability();

@@ -131,6 +131,17 @@ public final class Runs extends RunList {
         return this;
     }
 
+    @Override
+    long load(boolean isNear) {
+        var place = recent;
+        if (isNear) {
+            return tree.size + elements.size + (place == null ? 0 : place.rank);
+        }
+        return tree.bounds[0]
+                + tree.bounds[tree.bounds.length - 1]
+                + (place == null ? 0 : place.run.first().counter() + place.run.size());
+    }
+
     // --- elements
 
     @Override
