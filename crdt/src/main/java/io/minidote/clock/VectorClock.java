@@ -258,6 +258,15 @@ public final class VectorClock {
     }
 
     private VectorClock combine(VectorClock other, boolean either) {
+        if (Arrays.equals(replicas, other.replicas)) { // nearly always
+            var combined = counters.clone();
+            for (var i = 0; i < combined.length; i++) {
+                if (either == other.counters[i] > combined[i]) {
+                    combined[i] = other.counters[i];
+                }
+            }
+            return new VectorClock(replicas, combined);
+        }
         var builder = new Builder(size() + other.size());
         var a = 0;
         var b = 0;

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -160,10 +161,19 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
         }
         var id = StreamId.ZERO;
         for (var lane : lanes) {
-            var count = lane.entries().count((leaf, at) -> countBelow(leaf.id(at)) <= index);
+            var least = id;
+            var most = index < lane.entries().size() ? lane.entries().at(index).id() : lane.top();
+            var count =
+                    lane.entries().count((leaf, at) -> hasFewBelow(leaf.id(at), index, least, most));
             id = count == 0 ? id : id.max(lane.entries().at(count - 1).id());
         }
         return id;
+    }
+
+    /// Whether at most `count` entries have lesser ids. That holds for `least`, and for no id
+    /// beyond `most` that is asked for.
+    private boolean hasFewBelow(StreamId id, int count, StreamId least, StreamId most) {
+        return id.compareTo(least) <= 0 || id.compareTo(most) <= 0 && countBelow(id) <= count;
     }
 
     // --- readers
@@ -345,9 +355,9 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
     }
 
     StreamLane lane(ReplicaId replica) {
-        for (var lane : lanes) {
-            if (lane.replica().equals(replica)) {
-                return lane;
+        for (var i = 0; i < lanes.size(); i++) {
+            if (lanes.get(i).replica().equals(replica)) {
+                return lanes.get(i);
             }
         }
         return StreamLane.of(replica);
@@ -409,8 +419,9 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
     }
 
     /// The same dots, with the replica ids that the lanes already hold in memory.
+    @SuppressWarnings("ReferenceEquality")
     private DotSet named(DotSet dots) {
-        if (dots.isEmpty()) {
+        if (!dots.anyMatch(dot -> lane(dot.replica()).replica() != dot.replica())) {
             return dots;
         }
         var named = new ArrayList<Dot>(dots.size());
@@ -421,20 +432,13 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
     }
 
     private EntryStream with(StreamLane changed) {
-        if (lanes.size() == 1 && lanes.getFirst().replica().equals(changed.replica())) {
-            return new EntryStream(List.of(changed), groups);
+        var at = 0;
+        while (at < lanes.size() && lanes.get(at).replica().compareTo(changed.replica()) < 0) {
+            at++;
         }
-        var all = new ArrayList<StreamLane>(lanes.size() + 1);
-        var place = 0;
-        for (var lane : lanes) {
-            var order = lane.replica().compareTo(changed.replica());
-            place += order < 0 ? 1 : 0;
-            if (order != 0) {
-                all.add(lane);
-            }
-        }
-        all.add(place, changed);
-        return new EntryStream(all, groups);
+        var replaces = at < lanes.size() && lanes.get(at).replica().equals(changed.replica());
+        return new EntryStream(
+                FewElements.replace(lanes, at, replaces ? at + 1 : at, changed), groups);
     }
 
     private EntryStream each(Function<StreamLane, Optional<StreamLane>> change) {

@@ -388,7 +388,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     private static Bytes readPacked(CausalReader in) {
         var start = in.position();
         var packed = in.readBytes();
-        if (StreamEntry.read(packed) instanceof Decoded.Malformed<?> malformed) {
+        if (StreamEntry.check(packed) instanceof Decoded.Malformed<?> malformed) {
             throw in.malformed(start, "the words of an entry", malformed.toString());
         }
         return packed;

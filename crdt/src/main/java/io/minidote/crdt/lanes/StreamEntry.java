@@ -38,9 +38,16 @@ public record StreamEntry(StreamId id, ReplicaId replica, long counter, DotSet h
         return readWords(new ByteReader(packed));
     }
 
-    /// The same for bytes from an untrusted source.
-    public static Decoded<List<Bytes>> read(Bytes packed) {
-        return Decoded.of(packed, StreamEntry::readWords);
+    /// Checks that bytes from an untrusted source are such words.
+    public static Decoded<Bytes> check(Bytes packed) {
+        return Decoded.of(
+                packed,
+                in -> {
+                    while (in.remaining() > 0) {
+                        in.skipBytes();
+                    }
+                    return packed;
+                });
     }
 
     private static List<Bytes> readWords(ByteReader in) {

@@ -72,7 +72,11 @@ public final class StreamLeaf extends StreamNode.Leaf {
         var heard = first.heard().list();
         var rows = entries.size();
         var columns = new long[HEARD + heard.size()][rows];
-        var words = new Words(first.packed(), (int) entries.weight());
+        var length = 0;
+        for (var row = 0; row < rows; row++) {
+            length += entries.at(row).packed().length();
+        }
+        var words = new Words(first.packed(), length);
         for (var row = 0; row < rows; row++) {
             var entry = entries.at(row);
             var dots = entry.heard().list();
