@@ -1,6 +1,5 @@
 package io.minidote.state;
 
-import java.util.List;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
@@ -10,6 +9,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.KeptExpiry;
 import io.minidote.store.Form;
 import java.util.Arrays;
+import java.util.List;
 
 /// The objects of a key as bytes: the number of each type and the state as that type writes it.
 final class SlotForm implements Form<Slot> {

@@ -1,8 +1,8 @@
 package io.minidote.store;
 
-import java.util.List;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import java.util.List;
 
 /// The codec for values of a [Table]. Equal values are written as equal bytes.
 public interface Form<V> {

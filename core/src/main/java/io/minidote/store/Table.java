@@ -1,12 +1,12 @@
 package io.minidote.store;
 
-import java.util.Arrays;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 

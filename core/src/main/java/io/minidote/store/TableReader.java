@@ -1,6 +1,5 @@
 package io.minidote.store;
 
-import java.util.ArrayList;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
@@ -8,6 +7,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;

@@ -1,7 +1,7 @@
 package io.minidote.crdt;
 
-import io.minidote.base.FewElements;
 import io.minidote.base.Bytes;
+import io.minidote.base.FewElements;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -164,7 +164,8 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
             var least = id;
             var most = index < lane.entries().size() ? lane.entries().at(index).id() : lane.top();
             var count =
-                    lane.entries().count((leaf, at) -> hasFewBelow(leaf.id(at), index, least, most));
+                    lane.entries()
+                            .count((leaf, at) -> hasFewBelow(leaf.id(at), index, least, most));
             id = count == 0 ? id : id.max(lane.entries().at(count - 1).id());
         }
         return id;

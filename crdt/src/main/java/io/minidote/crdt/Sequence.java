@@ -355,7 +355,10 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             var to = end(from, stretch.count());
             for (var next = Math.max(0, from); next < to; next += names.getLast().count()) {
                 if (hasRanges && names.size() / FEW_RUNS >= stretches.size()) {
-                    return Prepared.as(new Effect.DeleteRanges(ranges(stretches)));
+                    // Pushes that continue each other count as one run, as they do in the trees.
+                    return content.hasPushes()
+                            ? of(runs()).without(stretches, true)
+                            : Prepared.as(new Effect.DeleteRanges(ranges(stretches)));
                 }
                 names.add(content.names(next, to));
             }

@@ -76,6 +76,11 @@ public final class GappedRuns implements Weighed {
         return size == 0 && runs.size() == 0;
     }
 
+    /// Whether some runs wait beside the trees: see [PushedRuns].
+    public boolean hasPushes() {
+        return runs instanceof PushedRuns;
+    }
+
     /// See [Runs#isSmall].
     public boolean isSmall() {
         return !hasGap() && runs instanceof Runs trees && trees.isSmall();

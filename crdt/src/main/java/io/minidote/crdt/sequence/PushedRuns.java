@@ -163,7 +163,9 @@ final class PushedRuns extends RunList {
         return base.load(isNear)
                 + (isNear
                         ? counters[0] + pushes.length + pushed.size
-                        : pushes[latest].first().counter() + pushes[latest].level(0) + pushed.load());
+                        : pushes[latest].first().counter()
+                                + pushes[latest].level(0)
+                                + pushed.load());
     }
 
     // --- places
