@@ -93,7 +93,7 @@ class BrokenValuesTest {
                         });
         assertThatThrownBy(() -> MemberAwayTest.persistAtTheAbsentMember(broken))
                 .isInstanceOf(PromiseBroken.class)
-                .hasMessageContainingAll("right values", "lacks the extension");
+                .hasMessageContainingAll("right values", "has reported only the time");
     }
 
     /// A view in which nothing is left of the set shows what there was before.
