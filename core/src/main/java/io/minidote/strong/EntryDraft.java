@@ -166,6 +166,8 @@ final class EntryDraft {
         builder.strongWrites()
                 .inGroup(host.stability().stable(), GroupLag.passed(host.head(group)));
         builder.conditions().holdExpiry(groupTime.millis());
+        builder.markNewValues(
+                host.settings().expiring().mayLackLives(host.stability().time(), now));
         if (edge != null) {
             builder.conditions().markAsForEdge();
         }
