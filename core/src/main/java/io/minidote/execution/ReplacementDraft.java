@@ -12,6 +12,8 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Replacements;
 import io.minidote.crdt.Replacements.Operation;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.draft.Draft;
+import io.minidote.crdt.json.AssignedPaths;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.crdt.pieces.Piece;
@@ -52,20 +54,35 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
         amendStrings(GrowOnlyMap.TYPE);
     }
 
-    /// One assignment of the result takes the place of all effects.
+    /// One assignment of the result takes the place of all effects on an assigned value.
     private void amendDocument() {
         var draft = key.draft(JsonDocument.TYPE);
         if (draft == null
                 || draft.size() < 2
-                || !draft.has(JsonEffect::assignsRoot)
                 || !Capability.WHOLE_VALUES.isIn(request.level())
                 || !request.mayBeOpposed(key)) {
+            return;
+        }
+        if (!draft.has(JsonEffect::assignsRoot)) {
+            amendPaths(draft);
             return;
         }
         var root = draft.view().root();
         if (root != null) {
             var whole = new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of(root));
             var _ = request.keys.change(key, JsonDocument.TYPE, whole);
+        }
+    }
+
+    private void amendPaths(Draft<JsonDocument, JsonOperation, JsonEffect> draft) {
+        var keys = request.keys;
+        var paths = new AssignedPaths();
+        for (var placed : draft.effects()) {
+            paths.add(placed.effect(), keys.apply(placed.offset()).dot());
+        }
+        var results = paths.results(draft.view().content());
+        if (results.isPresent() && keys.next < keys.mostChanges) {
+            draft.replace(paths::replaces, results.get(), keys.next++);
         }
     }
 

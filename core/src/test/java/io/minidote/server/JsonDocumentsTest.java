@@ -260,7 +260,8 @@ class JsonDocumentsTest {
             textBlock =
                     """
                     {}          | set $ {'u':'bob','x':1} | set $.u 'ann'          | $.u 'bob'
-                    {}          | set_if_absent $.o {'u':1} | set $.o {}; set $.o.u 2 | $.o.u 1
+                    {}          | set_if_absent $.o {'u':1} | set $.o {}; set $.o.u 2 | $.o {'u':1}
+                    {}          | set_if_absent $.o {'u':1} | merge $ {'o':{'u':2}} | $.o.u 1
                     {}          | set $ {'u':'ann'}       | set $.u 'ann'          |
                     {'l':[]}    | append $.l 1 [2]        | reset                  | $.l[0] 1; $.l[1] [2]
                     {'l':[]}    | append $.l 1            | reset; set $ {'l':[0]} |

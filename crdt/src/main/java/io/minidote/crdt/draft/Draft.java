@@ -125,6 +125,16 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         return outcome;
     }
 
+    /// Adds an effect that needs no confirmation, and drops the effects that it undoes.
+    public void replace(Predicate<E> undone, E effect, int offset) {
+        if (drop(effects, undone)) {
+            replay();
+        }
+        var placed = new Placed<>(offset, effect);
+        append(placed, stamps.apply(offset));
+        effects.add(placed);
+    }
+
     private Prepared<E> add(O operation, int offset) {
         if (undo(operation)) {
             return add(operation, offset);

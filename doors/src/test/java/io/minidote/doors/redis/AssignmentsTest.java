@@ -159,9 +159,9 @@ class AssignmentsTest {
             throws IOException {
         var answer = "";
         var source = key + ":" + value;
-        for (var command : commands.split("; ")) {
+        for (var command : commands.split("; ", -1)) {
             var words = new ArrayList<String>();
-            for (var word : command.split(" ")) {
+            for (var word : command.split(" ", -1)) {
                 words.add(
                         word.equals("$dump")
                                 ? at.askBytes("DUMP", source)
@@ -383,6 +383,126 @@ class AssignmentsTest {
                 true);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSameHoldsForAValueInsideADocument(boolean asState) throws IOException {
+        var writes =
+                List.of(
+                        "JSON.SET $k $.a [0]; JSON.ARRAPPEND $k $.a $v; JSON.ARRINSERT $k $.a 0 $v",
+                        "JSON.SET $k $.a \"\"; JSON.STRAPPEND $k $.a \"$v\"",
+                        "JSON.SET $k $.a 10; JSON.NUMINCRBY $k $.a $v",
+                        "JSON.SET $k $.a {\"n\":1}; JSON.SET $k $.a.m$v 1; JSON.DEL $k $.a.n",
+                        "JSON.SET $k $.a {}; JSON.SET $k $.a.l []; JSON.ARRAPPEND $k $.a.l $v",
+                        "JSON.MERGE $k $ {\"a\":[],\"z\":0}; JSON.ARRAPPEND $k $.a $v",
+                        "JSON.SET $k $.a [$v]");
+        var older = new ArrayList<String>();
+        var newer = new ArrayList<String>();
+        for (var one : writes) {
+            older.addAll(Collections.nCopies(writes.size(), one));
+            newer.addAll(writes);
+        }
+        for (var write :
+                List.of(
+                        "JSON.SET $k $.l[1] [0]; JSON.ARRAPPEND $k $.l[1] $v",
+                        "JSON.SET $k $.l[*] 10; JSON.NUMINCRBY $k $.l[*] $v",
+                        "JSON.SET $k $.y 10; JSON.SET $k $.x $v; JSON.NUMINCRBY $k $.y $v",
+                        "JSON.SET $k $.a {\"l\":[]}; JSON.ARRAPPEND $k $.a.l 1; JSON.DEL $k $.a",
+                        "JSON.SET $k $.l[0] 1; JSON.NUMINCRBY $k $.l[0] $v; JSON.SET $k $.l [$v]")) {
+            older.add(write);
+            newer.add(write);
+        }
+        var document = "JSON.SET $k $ {\"a\":0,\"l\":[0,0],\"z\":0}";
+        for (var i = 0; i < older.size(); i++) {
+            var _ = run(a, document, "k" + i, 0);
+        }
+        isTransferred = asState;
+        replicas.isolate("a");
+        for (var i = 0; i < older.size(); i++) {
+            var _ = run(a, "MULTI; " + older.get(i) + "; EXEC", "k" + i, 1);
+        }
+        pass(100);
+        var transaction = asState ? "MINIDOTE.BEGIN; %s; MINIDOTE.COMMIT" : "MULTI; %s; EXEC";
+        for (var i = 0; i < newer.size(); i++) {
+            var _ = run(b, transaction.formatted(newer.get(i)), "k" + i, 2);
+            var _ = run(b, document + "; " + newer.get(i), "alone" + i, 2);
+        }
+        heal();
+        for (var i = 0; i < newer.size(); i++) {
+            var what = older.get(i) + " and then " + newer.get(i);
+            allShow(JSON, "k" + i, read(b, JSON, "alone" + i), what);
+            softly.assertThat(lost("b", "k" + i)).as(what).isZero();
+        }
+        softly.assertThat(lost("a", "k0")).isEqualTo(1);
+    }
+
+    @Test
+    void theUpdatesBesideAnAssignedPathStillMerge() throws IOException {
+        var _ = run(a, "JSON.SET k $ {\"a\":0,\"n\":0}", "", 0);
+        var commands =
+                "MULTI; JSON.SET k $.a 10; JSON.NUMINCRBY k $.* $v; JSON.SET k $.c 0 NX; "
+                        + "JSON.NUMINCRBY k $.c $v; EXEC";
+        replicas.isolate("a");
+        var _ = run(a, commands, "", 1);
+        pass(100);
+        var _ = run(b, commands, "", 2);
+        heal();
+        assertThat(a.ask("JSON.GET", "k")).contains("{\"a\":12,\"n\":3,\"c\":3}");
+    }
+
+    @Test
+    void ofThreeSitesTheNewestWins() throws IOException {
+        var kinds = kinds();
+        var size = kinds.size();
+        var expected = new ArrayList<String>();
+        replicas.cut();
+        pass(1_000);
+        for (var i = 0; i < size * size; i++) {
+            replace(b, kinds.get(i / size), "k" + i, 1);
+        }
+        pass(100);
+        for (var i = 0; i < size * size; i++) {
+            replace(clients.get(2), kinds.get(i % size), "k" + i, 2);
+        }
+        pass(100);
+        for (var i = 0; i < size * size; i++) {
+            var way = kinds.get((i + i / size) % size);
+            replace(a, way, "k" + i, 3);
+            expected.add(read(a, way.type, "k" + i));
+        }
+        heal();
+        for (var i = 0; i < size * size; i++) {
+            var way = kinds.get((i + i / size) % size);
+            var what = List.of(kinds.get(i / size), kinds.get(i % size), way);
+            allShow(way.type, "k" + i, expected.get(i), what);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void twoSwapsOfDatabasesDoubleNothing(boolean asState) throws IOException {
+        var expected = new ArrayList<String>();
+        for (var i = 0; i < TYPES.size(); i++) {
+            var other = TYPES.get((i + 1) % TYPES.size());
+            var _ = run(a, "SELECT 1; " + other.add.replace("UPDATE 0", "UPDATE 1"), "k" + i, 2);
+            var _ = run(a, TYPES.get(i).add.replace("UPDATE 0", "UPDATE 1"), "only" + i, 2);
+            var _ = run(a, "SELECT 0; " + TYPES.get(i).add, "k" + i, 1);
+        }
+        isTransferred = asState;
+        replicas.isolate("a");
+        var _ = run(a, "SWAPDB 0 1", "", 0);
+        pass(100);
+        var _ = run(b, "SWAPDB 0 1", "", 0);
+        for (var i = 0; i < TYPES.size(); i++) {
+            expected.add(read(b, TYPES.get((i + 1) % TYPES.size()), "k" + i));
+            expected.add(read(b, TYPES.get(i), "only" + i));
+        }
+        heal();
+        for (var i = 0; i < TYPES.size(); i++) {
+            allShow(TYPES.get((i + 1) % TYPES.size()), "k" + i, expected.get(2 * i), i);
+            allShow(TYPES.get(i), "only" + i, expected.get(2 * i + 1), TYPES.get(i));
+        }
+    }
+
     @Test
     void aMergeIntoAnObjectLosesAgainstItsReplacementAndIsListed() throws IOException {
         var _ = run(a, "JSON.SET k $ {\"u\":{}}", "", 0);
@@ -554,6 +674,26 @@ class AssignmentsTest {
         pass(15_000); // expired content is collected
         for (var i = 0; i < ways.size(); i++) {
             allShow(ways.get(i).type, "k" + i, expected.get(i), i + " " + ways.get(i));
+        }
+    }
+
+    @Test
+    void theSameHoldsForOrdinaryKeysInAStrongTransaction() throws IOException {
+        replicas.makeStrong("strong*");
+        replicas.isolate("c");
+        for (var i = 0; i < TYPES.size(); i++) {
+            var _ = run(clients.get(2), TYPES.get(i).add + "; PEXPIRE $k 300", "k" + i, 1);
+        }
+        pass(1_000);
+        var expected = new ArrayList<String>();
+        for (var i = 0; i < TYPES.size(); i++) {
+            var _ = run(a, "MULTI; SET strong 1 GET; " + TYPES.get(i).add + "; EXEC", "k" + i, 2);
+            expected.add(read(a, TYPES.get(i), "k" + i));
+        }
+        heal();
+        pass(15_000); // expired content is collected
+        for (var i = 0; i < TYPES.size(); i++) {
+            allShow(TYPES.get(i), "k" + i, expected.get(i), TYPES.get(i));
         }
     }
 

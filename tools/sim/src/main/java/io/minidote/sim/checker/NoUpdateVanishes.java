@@ -124,7 +124,7 @@ final class NoUpdateVanishes extends Checker {
     private void note(Stamp stamp, List<Object> path, JsonValue value, boolean isPart) {
         var dot = stamp.dot();
         if (value.kind() == JsonValue.Kind.STRING) {
-            // An assignment of the root includes the appends of its transaction.
+            // An assignment includes the appends of its transaction.
             WORD.matcher(value.string().text())
                     .results()
                     .forEach(word ->
