@@ -42,10 +42,17 @@ final class Lives {
                 .orElse(NEVER);
     }
 
-    /// The mark of a new value stands beside the life of its own transaction.
+    /// The mark of a new value stands beside the life of its own transaction. It also stays beside
+    /// a life that is given later, because the value is still new.
     private static boolean replaces(Update later, Update life) {
         return later.saw(life)
-                && !(later.operation() instanceof Operation.Begin && later.sharesCommit(life));
+                && switch (later.operation()) {
+                    case Operation.Begin _ -> !later.sharesCommit(life);
+                    case Operation.Give _ ->
+                            !(life.operation() instanceof Operation.Begin)
+                                    || life.time().compareTo(later.time()) >= 0;
+                    default -> true;
+                };
     }
 
     /// Whether an update has given a life that had ended by a later time.
