@@ -11,6 +11,7 @@ module io.minidote.sim {
     exports io.minidote.sim.cost;
     exports io.minidote.sim.disk;
     exports io.minidote.sim.model;
+    exports io.minidote.sim.options;
     exports io.minidote.sim.tally;
     exports io.minidote.sim.workload;
 }

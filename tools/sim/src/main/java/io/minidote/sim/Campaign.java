@@ -1,5 +1,7 @@
 package io.minidote.sim;
 
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.tally.Tally;
 import java.io.IOException;
 import java.io.InterruptedIOException;

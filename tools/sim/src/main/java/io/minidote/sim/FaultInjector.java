@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Partition;
 import io.minidote.sim.tally.Count;
@@ -315,7 +316,7 @@ final class FaultInjector {
 
     private void crash(SimulatedNode node, boolean power) {
         node.crash(power);
-        nodes.forEach(other -> tell(other, node, false));
+        nodes.forEach(other -> tell(/* node= */ other, /* other= */ node, false));
         restart(node);
     }
 
@@ -444,7 +445,7 @@ final class FaultInjector {
         network.cutOff(node.name());
         for (var other : nodes) {
             tell(node, other, false);
-            tell(other, node, false);
+            tell(/* node= */ other, /* other= */ node, false);
             healLater(node, other);
             healLater(other, node);
         }

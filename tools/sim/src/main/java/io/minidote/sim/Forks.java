@@ -14,6 +14,7 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.TrueHistories;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
 import io.minidote.sim.tally.Count;

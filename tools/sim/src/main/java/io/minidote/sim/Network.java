@@ -11,6 +11,7 @@ import io.minidote.membership.Release;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.edge.Uplinks;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.replica.Input;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.tally.Count;
 import io.minidote.state.StablePoint;
 import io.minidote.storage.Disk;

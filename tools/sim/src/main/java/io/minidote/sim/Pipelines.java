@@ -11,6 +11,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
 import io.minidote.sim.tally.Count;

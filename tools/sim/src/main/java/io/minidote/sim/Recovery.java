@@ -4,6 +4,7 @@ import io.minidote.broadcast.Head;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Settings;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import io.minidote.state.SavedState;

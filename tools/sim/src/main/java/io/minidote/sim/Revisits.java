@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.clock.ReplicaId;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.tally.Count;
 import io.minidote.sim.time.DriftingClock;
 import io.minidote.state.LogTimes;

@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import java.time.Duration;

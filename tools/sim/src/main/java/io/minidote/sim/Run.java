@@ -8,6 +8,7 @@ import io.minidote.sim.edge.EdgeLayout;
 import io.minidote.sim.edge.ScopeLayout;
 import io.minidote.sim.edge.WholeEvents;
 import io.minidote.sim.model.Recording;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.tally.Tally;
 import io.minidote.sim.time.Agenda;
 import io.minidote.sim.time.Trace;

@@ -20,6 +20,7 @@ import io.minidote.server.life.UpdateFailed;
 import io.minidote.server.life.Work;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.link.ComparisonTraffic;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import io.minidote.state.SavedState;

@@ -16,6 +16,7 @@ import io.minidote.server.life.Ending;
 import io.minidote.server.life.NodeLife;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import io.minidote.sim.time.DriftingClock;

@@ -8,6 +8,8 @@ import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.DiskFaults;
 import io.minidote.sim.edge.ShopClient;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.random.BoardChanges;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.LargeKeyChanges;

@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.tally.Tally;
 import java.util.Optional;
 import java.util.stream.Stream;

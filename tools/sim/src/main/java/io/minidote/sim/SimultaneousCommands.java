@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.ArrayList;

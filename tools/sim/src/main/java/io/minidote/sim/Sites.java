@@ -6,6 +6,7 @@ import io.minidote.broadcast.Routing;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Status;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import io.minidote.state.DedupWindow;

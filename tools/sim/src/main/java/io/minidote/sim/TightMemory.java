@@ -8,6 +8,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import io.minidote.state.MemoryLimit;

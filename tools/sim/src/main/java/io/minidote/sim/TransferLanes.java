@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import io.minidote.state.View;

@@ -1,8 +1,9 @@
 package io.minidote.sim;
 
+import io.minidote.sim.bound.WrongClocksEndSoon;
 import io.minidote.sim.checker.Event;
-import io.minidote.sim.checker.WrongClocksEndSoon;
 import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.random.Workload;
 import io.minidote.sim.tally.Count;

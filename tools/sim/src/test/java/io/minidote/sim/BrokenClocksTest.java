@@ -12,6 +12,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
 import io.minidote.state.View;
 import java.time.Instant;
 import java.util.ArrayList;

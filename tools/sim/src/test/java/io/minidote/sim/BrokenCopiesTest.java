@@ -2,6 +2,8 @@ package io.minidote.sim;
 
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.Input;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

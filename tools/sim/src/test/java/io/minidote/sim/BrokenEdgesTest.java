@@ -15,6 +15,7 @@ import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

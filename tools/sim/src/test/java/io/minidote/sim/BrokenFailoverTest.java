@@ -14,6 +14,8 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.replica.StepLimit;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.state.SavedState;
 import java.time.Duration;
 import java.time.Instant;

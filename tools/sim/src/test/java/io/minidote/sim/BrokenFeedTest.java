@@ -8,6 +8,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.KeyChange;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.CopyEndsEqual;
+import io.minidote.sim.options.Feature;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

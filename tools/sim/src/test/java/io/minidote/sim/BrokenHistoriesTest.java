@@ -13,6 +13,7 @@ import io.minidote.sim.BrokenReplicas.Search;
 import io.minidote.sim.Forks.Script;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.options.SimulationOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.UnaryOperator;

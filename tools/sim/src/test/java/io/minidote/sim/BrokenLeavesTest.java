@@ -10,6 +10,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.BrokenReplicas.Search;
+import io.minidote.sim.options.Feature;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -16,6 +16,8 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Again;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;

@@ -12,6 +12,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.options.Feature;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;

@@ -9,6 +9,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -20,6 +20,8 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.workload.Journal;
 import io.minidote.sim.workload.Pile;
 import io.minidote.state.View;

@@ -9,6 +9,8 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.server.life.Permits;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;

@@ -29,6 +29,8 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;

@@ -4,6 +4,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Routing;
 import io.minidote.replica.Input;
+import io.minidote.sim.options.SimulationOptions;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;

@@ -13,6 +13,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Shops;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import java.util.ArrayList;

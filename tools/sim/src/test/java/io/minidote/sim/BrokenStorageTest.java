@@ -14,6 +14,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Again;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;

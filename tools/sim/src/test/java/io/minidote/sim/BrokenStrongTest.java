@@ -13,6 +13,8 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.workload.Decision;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;

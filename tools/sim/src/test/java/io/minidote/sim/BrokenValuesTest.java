@@ -30,6 +30,8 @@ import io.minidote.replica.Status;
 import io.minidote.replica.Writing;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.random.ChosenIds;
 import io.minidote.sim.workload.Cart;
 import io.minidote.sim.workload.Contested;

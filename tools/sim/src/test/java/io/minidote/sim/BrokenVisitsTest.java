@@ -9,6 +9,8 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.state.View;
 import java.util.List;
 import java.util.function.Predicate;

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.sim.options.SimulationOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

@@ -10,6 +10,8 @@ import io.minidote.move.MoveIntent;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.options.Feature;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.tally.Count;
 import io.minidote.sim.tally.Tally;
 import io.minidote.sim.workload.Decision;

@@ -14,6 +14,7 @@ import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.MemberFault;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.state.SavedState;
 import java.util.Collections;
 import java.util.List;

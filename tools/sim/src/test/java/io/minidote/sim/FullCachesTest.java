@@ -7,6 +7,7 @@ import io.minidote.eviction.EvictionPolicy;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.options.SimulationOptions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

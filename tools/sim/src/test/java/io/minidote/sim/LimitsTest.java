@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.membership.Shareholder;
 import io.minidote.replica.Input;
 import io.minidote.replica.Writing;
+import io.minidote.sim.options.SimulationOptions;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.function.UnaryOperator;

@@ -11,6 +11,7 @@ import io.minidote.history.judge.Verdict;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.View;
 import java.util.ArrayList;

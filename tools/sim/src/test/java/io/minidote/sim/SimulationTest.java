@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.sim.options.SimulationOptions;
 import io.minidote.sim.tally.Count;
 import io.minidote.sim.tally.Tally;
 import java.io.IOException;

@@ -57,7 +57,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
         }
     }
 
-    static Optional<PeerMessage.TimeOfDay> timeIn(PeerMessage message) {
+    public static Optional<PeerMessage.TimeOfDay> timeIn(PeerMessage message) {
         return switch (message) {
             case PeerMessage.TimeOfDay time -> Optional.of(time);
             case PeerMessage.Report report -> report.greeting();
@@ -65,7 +65,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
         };
     }
 
-    static boolean isHoursApart(Instant one, Instant other) {
+    public static boolean isHoursApart(Instant one, Instant other) {
         return Duration.between(one, other).abs().compareTo(MARGIN) >= 0;
     }
 

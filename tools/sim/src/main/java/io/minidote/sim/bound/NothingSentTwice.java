@@ -1,10 +1,12 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import io.minidote.state.StrongFact;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,9 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -1,7 +1,9 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import io.minidote.sim.workload.Pile;
 import io.minidote.state.View;
 import java.util.HashMap;

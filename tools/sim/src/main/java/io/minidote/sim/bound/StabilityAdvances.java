@@ -1,7 +1,9 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import java.util.HashMap;
 import java.util.Map;
 

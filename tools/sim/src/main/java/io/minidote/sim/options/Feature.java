@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.options;
 
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 ///
 /// Each is drawn from the seed and its own name. So a new constant changes only the runs that have
 /// it.
-enum Feature {
+public enum Feature {
     STRONG_KEYS(45, Count.STRONG_DECIDED),
     MANY_SESSIONS(35, Count.UPDATED),
     FEW_OBJECTS(30, Count.UPDATED),
@@ -89,17 +89,17 @@ enum Feature {
         hasOccurred = tally -> tally.checks().getOrDefault(promise, 0L) > 0;
     }
 
-    boolean isDrawnBy(long seed) {
+    public boolean isDrawnBy(long seed) {
         return chance(seed).split().percent(percent);
     }
 
     /// Random numbers that no other part of the run uses.
-    Chance chance(long seed) {
+    public Chance chance(long seed) {
         return new Chance(new Chance(seed).seed() + name().hashCode());
     }
 
     /// A run may end before a feature that it has drawn has any effect.
-    boolean hasOccurred(Tally ofRun) {
+    public boolean hasOccurred(Tally ofRun) {
         return hasOccurred.test(ofRun);
     }
 

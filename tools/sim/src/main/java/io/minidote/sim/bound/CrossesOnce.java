@@ -1,9 +1,11 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.codec.PeerCodec;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,6 +1,8 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.bound;
 
 import static io.minidote.sim.checker.WrongClocksLeaveNoTrace.MARGIN;
 import static io.minidote.sim.checker.WrongClocksLeaveNoTrace.isHoursApart;
@@ -6,6 +6,8 @@ import static io.minidote.sim.checker.WrongClocksLeaveNoTrace.timeIn;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.checker.Checker;
+import io.minidote.sim.checker.Event;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.options;
 
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.random.Chance;
