@@ -231,6 +231,27 @@ class SlicesTest extends TransferScenario {
     }
 
     @Test
+    void stateKeepsTheRequestIdsOfTheEdge() {
+        var x = shop();
+        var sale =
+                Change.all(List.of(count("shop:sales", 1)))
+                        .once(RequestId.of("sale"), _ -> Bytes.EMPTY);
+        x.update(VectorClock.EMPTY, sale);
+        pass(1_000);
+        links.disconnect("x");
+        writeForeign(a);
+        pass(1_000);
+        a.prune();
+        links.introduce("a");
+        links.connect("x", "a");
+        pass(8_000);
+        x.update(VectorClock.EMPTY, sale);
+
+        assertThat(states(x)).isEqualTo(2);
+        assertThat(x.value(counter("shop:sales"))).isEqualTo(1L);
+    }
+
+    @Test
     void stateAfterPruningIsFilteredAndKeepsUnsentWrites() {
         var x = shop();
         links.disconnect("x");
@@ -271,6 +292,62 @@ class SlicesTest extends TransferScenario {
                                 .filter(it -> it.first().replica().equals(second.id))
                                 .toList());
         assertThat(status(first).faults().forks()).isEmpty();
+    }
+
+    /// The till s1 has died offline, and only s2 has its last sale.
+    private Machine neighbourOfADeadTill() {
+        var dead = edge("s1", "kiel", "a", SHOP);
+        var neighbour = edge("s2", "kiel", "b", SHOP);
+        links.disconnect("s1");
+        links.disconnect("s2");
+        dead.update(count("shop:sales", 7));
+        pass(1_000);
+        cluster.cut("s1", "s2");
+        pass(15_000);
+        return neighbour;
+    }
+
+    private Machine replacedTill() {
+        cluster.wipe("s1", 99);
+        links.connect("s1", "a");
+        return cluster.machine("s1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void replacedTillJoinsAfterItsNeighbourHasHandedInItsSales(String hub) {
+        var neighbour = neighbourOfADeadTill();
+        var replaced = replacedTill();
+        pass(40_000);
+        links.connect("s2", hub);
+        pass(35_000);
+
+        assertThat(List.of(a, b, neighbour, replaced))
+                .allSatisfy(it -> assertThat(it.value(counter("shop:sales"))).isEqualTo(7L));
+        assertThat(replaced.replica.serves()).isTrue();
+        assertThat(neighbour.startOver).isFalse();
+    }
+
+    @Test
+    void replacedTillJoinsAlthoughItsNeighbourStaysAway() {
+        neighbourOfADeadTill();
+        var replaced = replacedTill();
+        pass(100_000);
+
+        assertThat(replaced.replica.serves()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void deadTillIsNotForgottenBeforeItsNeighbourHasCalled(String hub) {
+        neighbourOfADeadTill();
+        assertThat(a.forget("s1")).asString().contains("s2 may have writes of s1");
+
+        links.connect("s2", hub);
+        pass(15_000);
+
+        assertThat(a.forget("s1")).isInstanceOf(Response.Forgotten.class);
+        assertThat(a.value(counter("shop:sales"))).isEqualTo(7L);
     }
 
     @Test

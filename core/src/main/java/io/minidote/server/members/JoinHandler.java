@@ -46,6 +46,7 @@ final class JoinHandler implements Duty {
     private final HistoryConflicts conflicts;
     private final JoinDecision joinDecision;
     private final RemovalDecision removalDecision;
+    private final NeighbourWait neighbourWait;
     private final Issuer issuer;
     private final RemovalHandler removalHandler;
 
@@ -72,6 +73,7 @@ final class JoinHandler implements Duty {
             HistoryConflicts conflicts,
             JoinDecision joinDecision,
             RemovalDecision removalDecision,
+            NeighbourWait neighbourWait,
             Issuer issuer,
             RemovalHandler removalHandler,
             UpgradeHandler upgradeHandler,
@@ -90,6 +92,7 @@ final class JoinHandler implements Duty {
         this.conflicts = conflicts;
         this.joinDecision = joinDecision;
         this.removalDecision = removalDecision;
+        this.neighbourWait = neighbourWait;
         this.issuer = issuer;
         this.removalHandler = removalHandler;
 
@@ -240,6 +243,11 @@ final class JoinHandler implements Duty {
             removalDecision
                     .replaced(replica, data.membership())
                     .ifPresent(earlier -> issuer.issue(new Transaction.Forgotten(earlier)));
+            return;
+        }
+        var delay = brings.isEmpty() ? neighbourWait.keepsOut(replica) : Optional.<String>empty();
+        if (delay.isPresent()) {
+            output.send(replica.name(), new PeerMessage.Refused(delay.get()));
         } else if (upgradeHandler.admits(replica, role)
                 && grants.store(replica.name(), role.scope())
                 && issuer.issue(new Transaction.Joined(replica, brings, role)).isEmpty()) {

@@ -122,6 +122,7 @@ public final class Members implements Admissions {
                         writer,
                         rightsHandler,
                         strong);
+        var neighbourWait = new NeighbourWait(peers, time, knowledge, data);
         removals =
                 new RemovalHandler(
                         self,
@@ -137,6 +138,7 @@ public final class Members implements Admissions {
                         ownWrites,
                         conflicts,
                         removalDecision,
+                        neighbourWait,
                         writer,
                         leaves,
                         accusations);
@@ -160,6 +162,7 @@ public final class Members implements Admissions {
                         conflicts,
                         joinDecision,
                         removalDecision,
+                        neighbourWait,
                         writer,
                         removals,
                         upgrades,

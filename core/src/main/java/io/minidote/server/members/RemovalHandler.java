@@ -59,6 +59,7 @@ final class RemovalHandler implements Duty {
     private final Inbox inbox;
     private final HistoryConflicts conflicts;
     private final RemovalDecision removalDecision;
+    private final NeighbourWait neighbourWait;
     private final Accusations accusations;
 
     private final Issuer issuer;
@@ -94,6 +95,7 @@ final class RemovalHandler implements Duty {
             OwnWrites ownWrites,
             HistoryConflicts conflicts,
             RemovalDecision removalDecision,
+            NeighbourWait neighbourWait,
             Issuer issuer,
             LeaveHandler leaveHandler,
             Accusations accusations) {
@@ -109,6 +111,7 @@ final class RemovalHandler implements Duty {
         this.inbox = inbox;
         this.conflicts = conflicts;
         this.removalDecision = removalDecision;
+        this.neighbourWait = neighbourWait;
         this.issuer = issuer;
         this.leaveHandler = leaveHandler;
 
@@ -139,10 +142,18 @@ final class RemovalHandler implements Duty {
     }
 
     private RemovalDecision.Verdict judge(Input.Forget request) {
-        return request.diskDestroyed()
-                ? removalDecision.judgeDestroyed(
-                        request.member(), request.force(), data.membership())
-                : removalDecision.judge(request.member(), request.force(), data.membership());
+        var verdict =
+                request.diskDestroyed()
+                        ? removalDecision.judgeDestroyed(
+                                request.member(), request.force(), data.membership())
+                        : removalDecision.judge(
+                                request.member(), request.force(), data.membership());
+        return verdict instanceof RemovalDecision.Verdict.Forget(var replica) && !request.force()
+                ? neighbourWait
+                        .keepsMember(replica)
+                        .<RemovalDecision.Verdict>map(RemovalDecision.Verdict.Refused::new)
+                        .orElse(verdict)
+                : verdict;
     }
 
     /// The join of this replica has been delivered.
