@@ -136,6 +136,9 @@ class ScopedEdgeTest {
                 "SELECT|1;GET|own:1",
                 "BLPOP|other:jobs|1",
                 "WATCH|other:1",
+                "MINIDOTE.WATCH|KEY|0|other:1",
+                "SADD|own:ids|1;SORT|own:ids|BY|other:*",
+                "SADD|own:ids|1;SORT_RO|own:ids|GET|#|GET|other:*->name",
                 "MULTI;SET|own:never|1;GET|other:1;EXEC",
                 "MULTI;SET|own:never|1;SET|product:tea|0;EXEC",
                 "EVAL|redis.call('set', 'own:never', 1) return redis.call('set', 'product:tea', 0)|0",
@@ -164,6 +167,8 @@ class ScopedEdgeTest {
     @Test
     void ownDataWorksThroughTheUplink() throws IOException {
         assertThat(call(edge, "COPY|product:tea|own:tea")).isEqualTo(new Reply.Number(1));
+        assertThat(call(edge, "SADD|own:names|product:tea", "SORT|own:names|ALPHA|GET|*"))
+                .isEqualTo(new Reply.Many(List.of(new Reply.Text("3"))));
         assertThat(call(edge, "SET|own:lock2|x|NX").text()).isEqualTo("OK");
         assertThat(
                         call(

@@ -34,6 +34,7 @@ import io.minidote.doors.users.Users;
 import io.minidote.eviction.Eviction;
 import io.minidote.near.NearGroup;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.scope.EdgeScope;
 import io.minidote.shard.ShardMap;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -293,6 +294,11 @@ public final class DoorContext implements ScriptContext {
     @Override
     public @Nullable ShardMap shards() {
         return shards;
+    }
+
+    @Override
+    public EdgeScope scope() {
+        return replica.scope();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.command;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.stream.StreamReaders;
+import io.minidote.scope.EdgeScope;
 import io.minidote.shard.ShardMap;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,11 @@ public interface RequestContext {
     /// The shards of the database; null if it has none.
     default @Nullable ShardMap shards() {
         return null;
+    }
+
+    /// The scope of the node: all, unless it is an edge.
+    default EdgeScope scope() {
+        return EdgeScope.ALL;
     }
 
     /// Whether the node is an edge.

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The watches of one client (MINIDOTE.WATCH): it receives each transaction that changes a watched
 /// object, with the clock from which a new watch can resume, here or elsewhere.
@@ -138,13 +139,27 @@ public final class ObjectWatch {
             case Decoded.Malformed<Wish> malformed ->
                     replyQueue.reply(Answer.error("this is no clock: " + malformed));
             case Decoded.Value<Wish>(var wish) -> {
+                var foreign = foreignKey(wish);
                 if (wish.what().isEmpty()) {
                     replyQueue.reply(Errors.SYNTAX);
+                } else if (foreign.isPresent()) {
+                    replyQueue.reply(Answer.error(foreign.get()));
                 } else {
                     replyQueue.whenAlone(() -> begin(wish, request));
                 }
             }
         }
+    }
+
+    /// The refusal of a key outside the scope of an edge, whose changes would never be reported.
+    private Optional<String> foreignKey(Wish wish) {
+        var scope = client.door().scope();
+        return wish.what().stream()
+                .flatMap(watched ->
+                        !scope.isAll() && watched instanceof Watched.OfKey(var bucket, var key)
+                                ? scope.refusalToRead(bucket, key).stream()
+                                : Stream.empty())
+                .findFirst();
     }
 
     /// Sends OK on the path of the events, so that it precedes them.

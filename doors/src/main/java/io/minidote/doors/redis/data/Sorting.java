@@ -235,6 +235,10 @@ public final class Sorting {
             return Errors.WRONG_TYPE;
         }
         var elements = found.get();
+        var foreign = foreignKey(request, order, elements);
+        if (foreign.isPresent()) {
+            return Answer.error(foreign.get());
+        }
         if (order.asTheyAre()) {
             elements = order.descending ? elements.reversed() : elements;
         } else {
@@ -259,6 +263,20 @@ public final class Sorting {
             elements = weighed.stream().map(Weighed::element).toList();
         }
         return then.apply(values(context, request, order, limited(elements, order)));
+    }
+
+    /// The refusal of a pattern that leads outside the scope of an edge. Its keys would seem to be
+    /// missing.
+    private static Optional<String> foreignKey(Request request, Order order, List<Bytes> elements) {
+        var scope = request.door().scope();
+        if (scope.isAll()) {
+            return Optional.empty();
+        }
+        return Stream.concat(order.by.stream(), order.get.stream())
+                .filter(pattern -> star(pattern) >= 0)
+                .flatMap(pattern -> elements.stream().map(element -> key(pattern, element)))
+                .flatMap(key -> scope.refusalToRead(request.bucket(), key).stream())
+                .findFirst();
     }
 
     private static Comparator<Weighed> byNumber() {
@@ -349,8 +367,7 @@ public final class Sorting {
             return Optional.empty();
         }
         var arrow = arrow(pattern, star);
-        var end = arrow < 0 ? pattern.length() : arrow;
-        var key = ByteWriter.joined(pattern.slice(0, star), element, pattern.slice(star + 1, end));
+        var key = key(pattern, element);
         if (arrow < 0) {
             return Strings.KIND
                     .find(context, bucket, key)
@@ -363,6 +380,14 @@ public final class Sorting {
                 .map(hash -> Hashes.string(hash, field))
                 .filter(string -> string.exists())
                 .map(string -> string.value());
+    }
+
+    /// The key that a pattern with a `*` names for an element.
+    private static Bytes key(Bytes pattern, Bytes element) {
+        var star = star(pattern);
+        var arrow = arrow(pattern, star);
+        var end = arrow < 0 ? pattern.length() : arrow;
+        return ByteWriter.joined(pattern.slice(0, star), element, pattern.slice(star + 1, end));
     }
 
     /// The index of a `->` that a field follows, or -1.
