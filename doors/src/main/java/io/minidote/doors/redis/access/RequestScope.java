@@ -33,7 +33,7 @@ public final class RequestScope {
             EdgeScope scope, Command command, Request request) {
         if (!scope.isAll()
                 && (command.manner().flags().contains("admin")
-                        || command.name().startsWith("function|") && !scope.functions())) {
+                        || command.has(Trait.MANAGES_FUNCTIONS) && !scope.functions())) {
             return Optional.of(Errors.ONLY_AT_HUBS);
         }
         return refusal(scope, command, request);
@@ -48,7 +48,7 @@ public final class RequestScope {
                     .filter(read -> read.reading().isPresent() && read.takes(inside.size()))
                     .flatMap(read -> foreign(scope, read, inside));
         }
-        if (command.name().startsWith("fcall") && !scope.functions()) {
+        if (command.has(Trait.CALLS_FUNCTION) && !scope.functions()) {
             return Optional.of(scope.refusal("calls a function"));
         }
         return foreignKey(scope, command, request)
@@ -68,11 +68,12 @@ public final class RequestScope {
             }
             return Optional.empty();
         }
-        // A command that names buckets in other ways, or a second database, is left to the replica.
-        return !keys.exist() || command.has(Trait.NAMES_BUCKETS) || command.name().equals("copy")
+        // The replica judges the keys of buckets that are named otherwise, or of a second database.
+        return !keys.exist() || command.has(Trait.NAMES_BUCKETS)
                 ? Optional.empty()
                 : keys.in(request.from(0)).stream()
                         .flatMap(List::stream)
+                        .limit(command.has(Trait.ACROSS_DATABASES) ? 1 : Long.MAX_VALUE)
                         .flatMap(key -> scope.refusalToRead(request.bucket(), key).stream())
                         .findFirst();
     }

@@ -67,6 +67,11 @@ public enum Trait implements Fact {
     /// Its keys are those that a script declares.
     DECLARES_KEYS,
 
+    CALLS_FUNCTION,
+
+    /// It shows or changes the libraries of functions.
+    MANAGES_FUNCTIONS,
+
     // --- connections
 
     /// Its arguments may contain a password.

@@ -43,6 +43,7 @@ public final class Functions {
                             "Calls a function.",
                             Scripts.CONCURRENT,
                             (writing, request) -> call(writing, request, true),
+                            Trait.CALLS_FUNCTION,
                             Trait.ONLY_READS.when(Functions::onlyReads)),
                     RUNNING.write(
                             "fcall_ro function numkeys [key …] [argument …]",
@@ -51,6 +52,7 @@ public final class Functions {
                             "Calls a function that only reads.",
                             Scripts.CONCURRENT,
                             (writing, request) -> call(writing, request, false),
+                            Trait.CALLS_FUNCTION,
                             Trait.ONLY_READS),
                     MANAGING.container("function", "Manages libraries of functions."),
                     MANAGING.help("function"),
@@ -59,22 +61,26 @@ public final class Functions {
                             "Loads a library at all replicas, and returns its name.",
                             "of two libraries with one name the newer wins",
                             Functions::load,
+                            Trait.MANAGES_FUNCTIONS,
                             Fact.categories("write")),
                     Scripts.showing(
                             "function|list [LIBRARYNAME pattern] [WITHCODE]",
                             "Lists libraries and their functions.",
-                            Functions::list),
+                            Functions::list,
+                            Trait.MANAGES_FUNCTIONS),
                     Scripts.managing(
                             "function|delete library",
                             "Deletes a library at all replicas.",
                             "a library that is loaded at the same time stays",
                             Functions::delete,
+                            Trait.MANAGES_FUNCTIONS,
                             Fact.categories("write")),
                     Scripts.managing(
                             "function|flush [ASYNC|SYNC]",
                             "Deletes all libraries at all replicas.",
                             "a library that is loaded at the same time stays",
                             Functions::flush,
+                            Trait.MANAGES_FUNCTIONS,
                             Fact.categories("write")),
                     Scripts.showing(
                             "function|dump",
@@ -84,17 +90,20 @@ public final class Functions {
                                             RedisPayload.writeLibraries(
                                                     List.copyOf(
                                                             FunctionLibraries.all(context)
-                                                                    .values())))),
+                                                                    .values()))),
+                            Trait.MANAGES_FUNCTIONS),
                     Scripts.managing(
                             "function|restore payload [FLUSH|APPEND|REPLACE]",
                             "Loads the libraries of FUNCTION DUMP, also of Redis's.",
                             "of two libraries with one name the newer wins",
                             Functions::restore,
+                            Trait.MANAGES_FUNCTIONS,
                             Fact.categories("write")),
                     Scripts.showing(
                             "function|stats",
                             "Tells how many libraries and functions there are.",
-                            (context, _) -> stats(context)),
+                            (context, _) -> stats(context),
+                            Trait.MANAGES_FUNCTIONS),
                     Scripts.kill(
                             "function|kill",
                             "Stops the function that runs; nothing of it happens."));

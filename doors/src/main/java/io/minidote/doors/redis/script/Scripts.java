@@ -329,8 +329,8 @@ public final class Scripts {
                 "%s script: %s, on @%s:%d.".formatted(message, name, source, error.line()));
     }
 
-    static Command showing(String usage, String summary, Command.Reading reading) {
-        return MANAGING.read(usage, Manner.LOADS_SCRIPTS, Keys.NONE, summary, reading);
+    static Command showing(String usage, String summary, Command.Reading reading, Fact... facts) {
+        return MANAGING.read(usage, Manner.LOADS_SCRIPTS, Keys.NONE, summary, reading, facts);
     }
 
     static Command managing(
