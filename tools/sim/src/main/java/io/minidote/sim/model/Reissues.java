@@ -117,8 +117,10 @@ record Reissues(Commits commits) {
                 || hasStatedConflict(place, type, late, healed)) {
             return;
         }
-        var expected = value(healed, place, type);
-        var found = value(new Reader(reissue.past, Reader.BEFORE_ALL), place, type);
+        var reissued = new Reader(reissue.past, Reader.BEFORE_ALL);
+        var isLife = type == Expiry.TYPE;
+        var expected = isLife ? life(healed, reissued, place) : value(healed, place, type);
+        var found = isLife ? life(reissued, healed, place) : value(reissued, place, type);
         if (!expected.equals(found)) {
             var both = (BitSet) reissue.past.clone();
             both.set(late.number);
@@ -133,13 +135,19 @@ record Reissues(Commits commits) {
         }
     }
 
+    /// A life counts only beside content. One history may leave open whether there is any, because
+    /// the logged removal from a list names no values. The other then decides that for both.
+    private static String life(Reader reader, Reader other, Place place) {
+        var hasContent =
+                reader.hasContent(place, Expected::mustExist)
+                        || reader.hasContent(place, Expected::mayExist)
+                                && other.hasContent(place, Expected::mustExist);
+        return hasContent ? Lives.text(reader.end(place)) : "";
+    }
+
     /// A reissued list or document names other positions. It must still add the same elements.
     private static Object value(Reader reader, Place place, DataType<?, ?, ?> type) {
-        if (type == Expiry.TYPE) {
-            return reader.hasContent(place, Expected::mustExist)
-                    ? Lives.text(reader.end(place))
-                    : "";
-        } else if (type == Sequence.TYPE) {
+        if (type == Sequence.TYPE) {
             return reader.history(place, type)
                     .operations(Lists.Difference.class)
                     .filter(Lists.Difference::isInsert)
