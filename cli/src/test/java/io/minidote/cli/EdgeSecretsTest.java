@@ -63,8 +63,6 @@ class EdgeSecretsTest {
                             .startsWith("all members agree");
                 }
                 assertThat(hub.run("GET own:sale").text()).isEqualTo("1");
-                assertThat(Said.by("verify", "--at=" + node.port()).toString())
-                        .contains("verify at each of them");
                 Heap.dump(process.pid(), dump);
             } finally {
                 process.stop(Duration.ofMinutes(1));

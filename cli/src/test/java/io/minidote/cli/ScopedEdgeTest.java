@@ -220,6 +220,43 @@ class ScopedEdgeTest {
     }
 
     @Test
+    void verifyAtTheOnlyHubSucceedsAndNamesWhatItLeavesOut() {
+        var at = "--at=" + hub.redis().getPort();
+        var said = Said.by("verify", at);
+
+        assertThat(said.exitCode()).as(said.toString()).isZero();
+        assertThat(said.out())
+                .startsWith("no other hub to compare with; 0 keys compared; without ")
+                .contains("run minidote verify there");
+        assertThat(Said.by("verify", "--json", at).exitCode()).isZero();
+    }
+
+    @Test
+    void backupOfTheEdgeNeverStandsForAllData() throws IOException {
+        var file = folder.resolve("edge.backup").toString();
+        var atHub = "--at=" + hub.redis().getPort();
+        call(edge, "SET|own:saved|1");
+        awaitValue(hub, "own:saved", "1");
+        var saved = Said.by("backup", "--at=" + edge.redis().getPort(), file);
+
+        for (var flag : List.of("--flush", "--edges")) {
+            var refused = Said.by("restore", flag, atHub, file);
+            assertThat(refused.exitCode()).as(refused.toString()).isOne();
+            assertThat(refused.err()).contains("nothing was changed", "without " + flag);
+        }
+        assertThat(call(hub, "GET|other:1").text()).isEqualTo("secret");
+        assertThat(saved.err()).contains(SCOPE);
+
+        call(hub, "SET|own:saved|2");
+        assertThat(Said.by("restore", "--match", "own:saved", atHub, file).exitCode()).isZero();
+        assertThat(call(hub, "GET|own:saved").text()).isEqualTo("1");
+        var whole = folder.resolve("hub.backup").toString();
+        assertThat(Said.by("backup", atHub, whole).exitCode()).isZero();
+        assertThat(Said.by("restore", "--check", "--flush", atHub, whole).err())
+                .doesNotContain("scope");
+    }
+
+    @Test
     void edgeWithANarrowerGrantJoinsAgainAndErasesItsOldData() throws IOException {
         grant("set", "y", "--all");
         try (var wide = serve("y", Map.of("node.role", "edge", "nodes", nodes))) {

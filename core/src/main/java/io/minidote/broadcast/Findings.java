@@ -45,6 +45,11 @@ public record Findings(
         differences = Collections.unmodifiableSortedMap(new TreeMap<>(differences));
     }
 
+    /// Whether the only hub had no member to compare with, and knows no difference.
+    public boolean isBlank() {
+        return members.size() == 1 && differences.isEmpty();
+    }
+
     /// The same without the differences of replicas that are no members any more.
     public Findings among(Set<ReplicaId> remaining) {
         var standing = new TreeMap<>(differences);

@@ -160,6 +160,11 @@ public final class Comparison {
     private void beginRound(Instant now) {
         if (!participants.contains(self)) {
             failure = Optional.of("this replica lacks updates that the other members have");
+        } else if (participants.size() == 1
+                && participants.equals(host.published().membership().hubs())) {
+            // Edges need not take part, so the only hub has nothing more to compare.
+            rechecked.clear();
+            slice = 1 << sliceBits;
         } else if (participants.size() == 1) {
             failure = Optional.of("no other member is reachable and has caught up");
         } else {

@@ -25,10 +25,12 @@ import io.minidote.replica.Response;
 import io.minidote.scope.EdgeScope;
 import io.minidote.server.Cluster.Machine;
 import io.minidote.server.Cluster.Message;
+import io.minidote.state.MemoryLimit;
 import io.minidote.state.ReservedBuckets;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -433,6 +435,54 @@ class SlicesTest extends TransferScenario {
         pass(110_000);
 
         assertThat(a.view.objects().size(BUCKET)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SHOP, "all"})
+    void loneHubVerifiesWithoutItsEdges(String scope) {
+        var x = edge("x", "", "a", scope);
+        cluster.cut("a", "b");
+        pass(12_000);
+        assertThat(ask(a, 3_000, Input.Verify::new))
+                .isInstanceOf(
+                        scope.equals(SHOP) ? Response.Refused.class : Response.Inspected.class);
+        assertThat(a.forgetByForce("b")).isInstanceOf(Response.Forgotten.class);
+        pass(3_000);
+        if (!scope.equals(SHOP)) {
+            links.disconnect("x");
+            pass(1_000);
+        }
+
+        assertThat(ask(a, 30_000, Input.Verify::new)).isInstanceOf(Response.Inspected.class);
+
+        var findings = status(a).comparison().latest().orElseThrow();
+        assertThat(findings.members()).containsExactly(a.id);
+        assertThat(findings.keys()).isZero();
+        links.connect("x", "a");
+        pass(3_000);
+        assertThat(status(x).comparison().latest()).isNotEqualTo(Optional.of(findings));
+    }
+
+    /// A hub takes no state from a scoped edge, so it can't skip the peak of the edge's data.
+    @Test
+    void fullHubCatchesUpWithAnEdgeAfterItsOwnDataIsRemoved() {
+        var x = shop();
+        cluster.cut("a", "b");
+        a.update(assign(BUCKET, "foreign", "v".repeat(8_000)));
+        cluster.memory.put("a", new MemoryLimit(a.view.objects().weight() + 1_000, 1_000));
+        links.restart(a);
+        links.disconnect("x");
+        x.update(assign(BUCKET, "shop:large", "v".repeat(4_000)));
+        pass(100);
+        x.update(count("shop:sales", 1));
+        links.connect("x", "a");
+        pass(15_000);
+        assertThat(a.value(counter("shop:sales"))).isEqualTo(0L);
+
+        a.update(assign(BUCKET, "foreign", ""));
+        pass(15_000);
+
+        assertThat(a.value(counter("shop:sales"))).isEqualTo(1L);
     }
 
     @Test

@@ -151,12 +151,6 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
         if (data.membership().remaining().size() == 1) {
             return Optional.of("there is no other member to compare with");
         }
-        if (!peers.isEdge()
-                && data.membership().remaining().stream()
-                        .allMatch(it -> it.equals(self) || exchange.scopes().isScoped(it))) {
-            return Optional.of(
-                    "all other members are edges with a scope: run minidote verify at each of them");
-        }
         return Optional.empty();
     }
 
@@ -311,7 +305,7 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
     }
 
     private void report(Predicate<String> names) {
-        if (peers.isEdge()) {
+        if (peers.isEdge() || latest.filter(Findings::isBlank).isPresent()) {
             return;
         }
         latest.ifPresent(findings ->

@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
@@ -112,7 +113,8 @@ public final class BackupCommand implements Callable<Integer> {
             var access =
                     new SavedAccess(
                             Optional.of(protection),
-                            savesUsers && !UserList.differing(lists).isEmpty());
+                            savesUsers && !UserList.differing(lists).isEmpty(),
+                            isScoped(shards.all().getFirst().connection(), err));
             var patterns = BackupPatterns.of(shards, err);
             var grants = BackupGrants.of(shards.all().getFirst().connection());
             var progress = new Progress(err, err);
@@ -184,6 +186,17 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (IOException lost) {
             throw CommandFailed.lost(lost, "no backup was written");
         }
+    }
+
+    /// Whether the open export has only the scope of an edge. A node of 0.8 has all data.
+    private static boolean isScoped(RespConnection connection, PrintWriter err) throws IOException {
+        if (!(connection.call("MINIDOTE.EXPORT", "SCOPE") instanceof Reply.Text(var scope))) {
+            return false;
+        }
+        err.println(
+                "the backup has only the scope of this edge (%s); a backup at a hub has all data"
+                        .formatted(Latin1.bytes(scope).text()));
+        return true;
     }
 
     /// A number of the reply to PROGRESS; -1 if it is refused.

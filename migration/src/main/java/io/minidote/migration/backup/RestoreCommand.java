@@ -189,6 +189,16 @@ public final class RestoreCommand implements Callable<Integer> {
             list("damaged, or of a later release", backup.damaged);
             return ExitCode.DATA_REFUSED;
         }
+        if (backup.access.isScoped() && (flush || edges)) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "nothing was changed: the backup has only the scope of an edge, so %s. Restore it without %s, or use a backup of a hub"
+                            .formatted(
+                                    flush
+                                            ? "all other keys would be lost"
+                                            : "other edges would not repeat the writes that it lacks",
+                                    flush ? "--flush" : "--edges"));
+        }
         if (Boolean.TRUE.equals(users) && backup.users.rules().isEmpty()) {
             throw new CommandFailed(
                     ExitCode.FAILED, path + " has no users: `minidote backup --users` saves them");

@@ -9,10 +9,12 @@ import java.util.stream.Stream;
 ///
 /// @param protection the strongest one of its shards; empty in a backup of 0.8.0 or earlier
 /// @param usersDiffer whether its shards had different users
-record SavedAccess(Optional<Protection> protection, boolean usersDiffer) {
+/// @param isScoped whether the saved node was an edge that had only its scope
+record SavedAccess(Optional<Protection> protection, boolean usersDiffer, boolean isScoped) {
 
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String DIFFER = "USERS-DIFFER";
+    private static final String SCOPED = "SCOPED";
 
     /// @param head the clock of the backup, and the words of [#words]
     static SavedAccess read(String head) {
@@ -22,7 +24,8 @@ record SavedAccess(Optional<Protection> protection, boolean usersDiffer) {
                         .filter(level -> words.contains(level.name()))
                         .map(level -> new Protection(level, words.contains(CERTIFICATE)))
                         .reduce(Protection::and),
-                words.contains(DIFFER));
+                words.contains(DIFFER),
+                words.contains(SCOPED));
     }
 
     /// Each has a space before it.
@@ -31,7 +34,8 @@ record SavedAccess(Optional<Protection> protection, boolean usersDiffer) {
                         .map(it ->
                                 " " + it.level() + (it.needsCertificate() ? " " + CERTIFICATE : ""))
                         .orElse("")
-                + (usersDiffer ? " " + DIFFER : "");
+                + (usersDiffer ? " " + DIFFER : "")
+                + (isScoped ? " " + SCOPED : "");
     }
 
     /// Whether a server would show more than the saved database may have shown.

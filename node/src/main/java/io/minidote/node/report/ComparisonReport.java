@@ -19,9 +19,14 @@ public record ComparisonReport(Status status) {
     /// The beginning of the text if all members took part and no key differs.
     private static final String AGREE = "all members agree";
 
-    /// Whether the answer of `verify`, as text or JSON, says that all members agree.
+    /// The same if this is the only hub, and no edge took part.
+    private static final String ALONE = "no other hub to compare with";
+
+    /// Whether the answer of `verify`, as text or JSON, names no difference and no absent hub.
     public static boolean tellsAgreement(String answer) {
-        return answer.startsWith(AGREE) || answer.startsWith("{\"agree\":true");
+        return answer.startsWith(AGREE)
+                || answer.startsWith(ALONE)
+                || answer.startsWith("{\"agree\":true");
     }
 
     /// The reason why this node is not ready, if the majority contradicts it.
@@ -74,7 +79,8 @@ public record ComparisonReport(Status status) {
         var clauses = new ArrayList<String>();
         var differing = findings.differences().size();
         if (differing == 0) {
-            clauses.add(agree(findings) ? AGREE : "no difference");
+            var agreement = findings.isBlank() ? ALONE : AGREE;
+            clauses.add(agree(findings) ? agreement : "no difference");
         } else {
             clauses.add(
                     "DIFFERENT DATA at "

@@ -25,6 +25,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.doors.users.StarterData;
 import io.minidote.doors.users.Users;
+import io.minidote.membership.HeldScope;
 import io.minidote.membership.Upgrade;
 import io.minidote.scope.FirstGrants;
 import io.minidote.state.View;
@@ -120,6 +121,7 @@ public final class BackupReads {
             case "LIMITS" -> limits();
             case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.views.get());
             case "GRANTS" -> grants(open == null ? client.replica().view() : open.views.get());
+            case "SCOPE" -> scope(open == null ? client.replica().view() : open.views.get());
             case "BEGIN" ->
                     request.size() == 3 && request.isKeyword(2, "KEYS")
                             ? begin(request, client.replica()::view, false)
@@ -142,6 +144,12 @@ public final class BackupReads {
                     words.add(new Answer.Bulk(out.toBytes()));
                 });
         return new Answer.Many(words);
+    }
+
+    /// The scope for which the data is filtered; nil if it is whole.
+    private static Answer scope(View view) {
+        var scope = HeldScope.of(view.read(HeldScope.KEY));
+        return scope.isAll() ? new Answer.Nil() : new Answer.Bulk(Bytes.of(scope.toString()));
     }
 
     private Answer next(Moment export) {
