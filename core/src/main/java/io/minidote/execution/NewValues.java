@@ -3,6 +3,7 @@ package io.minidote.execution;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,7 @@ public final class NewValues {
         void add(
                 ReplacementConflicts own,
                 VectorClock mine,
+                Function<ReplicaId, VectorClock> confirmed,
                 Slot there,
                 VectorClock theirs,
                 HybridTime now) {
@@ -67,6 +70,7 @@ public final class NewValues {
                 if (here.showsAny(false, HybridTime.ZERO)
                         && life.endsBefore(
                                 mine,
+                                confirmed,
                                 there.get(Expiry.TYPE),
                                 there.get(StringValue.TYPE),
                                 theirs)) {
@@ -75,7 +79,8 @@ public final class NewValues {
                 }
             } else if (here.fieldsLive()) {
                 new FieldLives(here.get(RecursiveResetMap.TYPE))
-                        .endingBefore(mine, there.get(RecursiveResetMap.TYPE), theirs, now)
+                        .endingBefore(
+                                mine, confirmed, there.get(RecursiveResetMap.TYPE), theirs, now)
                         .forEach(name ->
                                 expired.add(new Expired(own.location(), Optional.of(name))));
             }

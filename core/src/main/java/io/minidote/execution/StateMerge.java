@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
 import io.minidote.membership.Folds;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -101,6 +103,9 @@ public final class StateMerge {
 
     /// The present time, if the replica removes the [#displaced] content between slices.
     public @Nullable HybridTime now;
+
+    /// The events that a replica had before all its events that this one lacks.
+    public Function<ReplicaId, VectorClock> confirmed = _ -> VectorClock.EMPTY;
 
     private NewValues.Displaced displaced = NewValues.Displaced.collecting();
 
@@ -316,7 +321,7 @@ public final class StateMerge {
             var conflicts =
                     new ReplacementConflicts(
                             location, own, state.lostWrites(), ReplacementConflicts.Listener.NONE);
-            displaced.add(conflicts, mine, there, theirs.clock(), now);
+            displaced.add(conflicts, mine, confirmed, there, theirs.clock(), now);
         }
         merged.forEachSince(before, location, out);
         noteName(location, own, merged);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -305,21 +306,33 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// Whether the state of another replica has a value that began after the end of this life, and
     /// has not extended the life.
     ///
+    /// That state may have dropped this life, because the value has outlived or replaced it. That
+    /// differs from a value that has seen the life only by what its replica had confirmed before.
+    ///
+    /// @param confirmed the events that a replica had before all its events that this one lacks
     /// @param other the lives in that state; this object has only the one that counts here
     /// @param string the string in that state
     public boolean endsBefore(
-            VectorClock mine, Expiry other, StringValue string, VectorClock theirs) {
-        if (!(lives instanceof DotFun.Entry<Life> own)
-                || theirs.contains(own.dot()) && !other.lives.contains(own.dot())) {
+            VectorClock mine,
+            Function<ReplicaId, VectorClock> confirmed,
+            Expiry other,
+            StringValue string,
+            VectorClock theirs) {
+        if (!(lives instanceof DotFun.Entry<Life> own)) {
             return false;
         }
+        var isDropped = theirs.contains(own.dot()) && !other.lives.contains(own.dot());
+        Predicate<Dot> isAware =
+                dot ->
+                        mine.contains(dot)
+                                || isDropped && confirmed.apply(dot.replica()).contains(own.dot());
         var end = own.value().until();
         var unseen = other.lives.without(mine::contains);
         return !unseen.anyMatch(it -> it.value().extendsBeyond(end))
-                && (unseen.anyMatch(it -> it.value().beginsAfter(end))
+                && (unseen.without(isAware).anyMatch(it -> it.value().beginsAfter(end))
                         || string.adjusted()
                                 .assigned()
-                                .without(mine::contains)
+                                .without(isAware)
                                 .anyMatch(it -> it.value().time().millis() >= end));
     }
 

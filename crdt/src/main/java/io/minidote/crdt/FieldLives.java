@@ -8,6 +8,7 @@ import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Adapts the operations on a map to the times to live of its strings.
@@ -134,13 +135,22 @@ public record FieldLives(RecursiveResetMap map) {
 
     /// The expired strings whose life [ends before][Expiry#endsBefore] their value in another map.
     public Stream<Bytes> endingBefore(
-            VectorClock mine, RecursiveResetMap other, VectorClock theirs, HybridTime now) {
+            VectorClock mine,
+            Function<ReplicaId, VectorClock> confirmed,
+            RecursiveResetMap other,
+            VectorClock theirs,
+            HybridTime now) {
         var there = other.fields();
         return map.over(now.millis(), mine)
                 .filter(name -> map.fields().string(name).exists())
                 .filter(name ->
                         map.get(new Field<>(name, Expiry.TYPE))
-                                .endsBefore(mine, there.lives(name), there.string(name), theirs));
+                                .endsBefore(
+                                        mine,
+                                        confirmed,
+                                        there.lives(name),
+                                        there.string(name),
+                                        theirs));
     }
 
     private static Operation say(Bytes name, Expiry.Operation life) {

@@ -272,6 +272,11 @@ public final class ExpiryCollector implements ExpiredKeys {
                 this::giveWay);
     }
 
+    /// The events that a replica had before all its events that this one lacks.
+    public VectorClock confirmedBy(ReplicaId replica) {
+        return knowledge.counted(replica).join(knowledge.stable());
+    }
+
     /// @param commit returns the number of the first items that it has handled
     private <T> void inBatches(List<T> items, ToIntFunction<List<T>> commit) {
         var most = settings.expiring().keys();

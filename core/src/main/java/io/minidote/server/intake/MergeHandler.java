@@ -328,6 +328,7 @@ public final class MergeHandler {
             } else {
                 current.merge.mayPass = resources.shortage()::mayPass;
                 current.merge.now = time.expiry();
+                current.merge.confirmed = expiries::confirmedBy;
                 isComplete =
                         current.merge.slice(
                                 data.delivered(), budget, current.drafts ? objects::add : _ -> {});

@@ -662,6 +662,44 @@ class AssignmentsTest {
         staysAfterTheDeadline(ways, further);
     }
 
+    @Test
+    void expiredContentAlsoGoesIfTheDonorOfAStateHasDroppedItsLife() throws IOException {
+        var ways = new ArrayList<>(kinds());
+        ways.add(new Way(HASH, HASH.add));
+        ways.add(new Way(NUMBER, "SET $k $v EX 900"));
+        var _ = run(a, "SADD known old; PEXPIRE known 800", "", 0);
+        pass(300);
+        replicas.isolate("a");
+        var _ = run(a, "SADD known early; HINCRBY h f 1; HPEXPIRE h 800 FIELDS 1 f", "", 0);
+        for (var i = 0; i < ways.size(); i++) {
+            var ended = ways.get(i).type == NUMBER ? NUMBER : HASH;
+            var _ = run(a, ended.add + "; PEXPIRE $k 800", "k" + i, 1);
+        }
+        pass(1_000);
+        var _ = run(b, "SADD known late; HINCRBY h f 2", "", 0);
+        var expected = new ArrayList<String>();
+        for (var i = 0; i < ways.size(); i++) {
+            replace(b, ways.get(i), "k" + i, 2);
+            expected.add(read(b, ways.get(i).type, "k" + i));
+        }
+        replicas.node("b").prune();
+        replicas.node("c").prune();
+        replicas.reconnect();
+        replicas.withholdStates(true);
+        pass(2_000);
+        assertThat(replicas.node("a").fetchedStates()).isZero();
+        assertThat(b.ask("SISMEMBER", "known", "early")).isEqualTo(":1");
+        replicas.withholdStates(false);
+        pass(20_000);
+        assertThat(replicas.node("a").fetchedStates()).isPositive();
+        for (var i = 0; i < ways.size(); i++) {
+            allShow(ways.get(i).type, "k" + i, expected.get(i), ways.get(i));
+        }
+        var _ = run(a, "SADD both early late; HSET field f 2", "", 0);
+        allShow(HASH, "h", read(a, HASH, "field"), "a field");
+        allShow(SET, "known", read(a, SET, "both"), "an add in time, and a life that b knew");
+    }
+
     private void staysAfterTheDeadline(List<Way> ways, int further) throws IOException {
         pass(1_000);
         var expected = new ArrayList<String>();

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.ExpirySettings;
@@ -45,6 +46,7 @@ public final class Replicas {
     private final List<Delivery> delayed = new ArrayList<>();
     private Predicate<View> isIsolated = _ -> false;
     private boolean lags;
+    private boolean withholdsStates;
 
     /// The entries that the group of strong keys has not committed.
     private final Deque<Action.Propose> proposed = new ArrayDeque<>();
@@ -171,7 +173,17 @@ public final class Replicas {
         lags = true;
     }
 
+    /// Loses all requests for states, or ends that.
+    synchronized void withholdStates(boolean now) {
+        withholdsStates = now;
+    }
+
     void transmit(DoorNode from, DoorNode to, Input input) {
+        if (withholdsStates
+                && input instanceof Input.Received(var envelope)
+                && envelope.message() instanceof PeerMessage.AskForState) {
+            return;
+        }
         var late = nodes.get(behind);
         if (lags && to == late) {
             delayed.add(new Delivery(to, input));
