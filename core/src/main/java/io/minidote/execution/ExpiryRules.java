@@ -178,6 +178,11 @@ final class ExpiryRules {
         if (marks == null) {
             return; // nearly always
         }
+        if (key.isReplacedByNothing && marks.test(key) && key.isLeftEmpty(time)) {
+            // A replacement removes older lives, so their expired content has to go first.
+            say(key, new Expiry.Operation.Begin());
+            return;
+        }
         var said = said(key);
         var keeps = said instanceof Expiry.Operation.Free free && free.since().isPresent();
         if (!key.isNew && !keeps || !marks.test(key) || key.isLeftEmpty(time)) {

@@ -2,6 +2,7 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -698,6 +699,39 @@ class AssignmentsTest {
         var _ = run(a, "SADD both early late; HSET field f 2", "", 0);
         allShow(HASH, "h", read(a, HASH, "field"), "a field");
         allShow(SET, "known", read(a, SET, "both"), "an add in time, and a life that b knew");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "20000, false", "0, true"})
+    void anEmptyResultRevivesNoExpiredContent(int further, boolean asState) throws IOException {
+        isTransferred = asState;
+        var stores =
+                List.of(
+                        "SUNIONSTORE $k none",
+                        "ZRANGESTORE $k none 0 -1",
+                        "SORT none STORE $k",
+                        "BITOP OR $k none",
+                        "SADD $k old; SDIFFSTORE $k $k $k");
+        var keys = new ArrayList<String>();
+        replicas.isolate("a");
+        for (var i = 0; i < TYPES.size() * stores.size(); i++) {
+            keys.add("k" + i);
+            var _ = run(a, TYPES.get(i / stores.size()).add + "; PEXPIRE $k 800", "k" + i, 1);
+        }
+        pass(1_000);
+        for (var i = 0; i < keys.size(); i++) {
+            var _ = run(b, stores.get(i % stores.size()), keys.get(i), 2);
+        }
+        assertThat(b.ask("DBSIZE")).isEqualTo(":0");
+        pass(further);
+        heal();
+        for (var client : clients) {
+            softly.assertThat(client.ask("DBSIZE")).isEqualTo(":0");
+        }
+        pass(15_000);
+        for (var node : replicas.nodes()) {
+            assertThat(node.view().bucket(Bytes.of("0")).count()).as("records").isZero();
+        }
     }
 
     private void staysAfterTheDeadline(List<Way> ways, int further) throws IOException {
