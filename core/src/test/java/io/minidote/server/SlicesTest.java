@@ -8,6 +8,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.KeyName;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
@@ -28,6 +29,7 @@ import io.minidote.server.Cluster.Message;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.ReservedBuckets;
 import io.minidote.transaction.Announcement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -196,6 +198,46 @@ class SlicesTest extends TransferScenario {
 
         assertThat(ask(x, 200, id -> new Input.Await(id, session, cluster.now.plusSeconds(1))))
                 .isInstanceOf(Response.Covered.class);
+    }
+
+    @Test
+    void writeIsLaterThanTheEventsThatWereSkippedBeforeAnEarlierStep() {
+        var x = shop();
+        for (var i = 0; i < 9; i++) {
+            a.update(count("foreign", 1));
+        }
+        var foreign = a.view;
+        b.update(count("product:tea", 1));
+        cluster.deliverAll();
+        assertThat(x.view.clock().covers(foreign.clock())).isTrue();
+
+        x.update(count("shop:sales", 1));
+
+        assertThat(x.view.time()).isGreaterThan(foreign.time());
+    }
+
+    @Test
+    void writeIsLaterThanASkippedEventOfAClockThatWasAhead() {
+        var x = shop();
+        a.ahead = b.ahead = Duration.ofSeconds(20);
+        links.disconnect("x");
+        pass(3_000);
+        var session = ((Response.Updated) b.update(count("foreign", 1))).clock();
+        a.ahead = b.ahead = Duration.ZERO;
+        pass(3_000);
+        links.connect("x", "a");
+        pass(3_000);
+        assertThat(ask(x, 200, id -> new Input.Await(id, session, cluster.now.plusSeconds(1))))
+                .isInstanceOf(Response.Covered.class);
+
+        x.update(count("shop:sales", 1));
+
+        assertThat(timeOfLastWrite(x)).isGreaterThan(timeOfLastWrite(b));
+    }
+
+    private static HybridTime timeOfLastWrite(Machine at) {
+        at.step(new Input.Capture());
+        return at.saved.heads().get(at.id).time();
     }
 
     @Test

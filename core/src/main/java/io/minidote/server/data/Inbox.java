@@ -8,6 +8,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.execution.ChangeListener;
@@ -99,6 +100,11 @@ public final class Inbox {
     /// The reason why the latest malformed frame was refused.
     public String malformed() {
         return broadcast.malformed();
+    }
+
+    /// Makes the next own transaction later than events that arrive without their times.
+    public void follow(HybridTime latest) {
+        time.follow(latest);
     }
 
     // --- waiting

@@ -358,7 +358,8 @@ public final class SliceFeeds {
                 new PeerMessage.Slice(
                         feed.number,
                         Optional.of(feed.queue.scope()).filter(_ -> base == null),
-                        data.published().time(),
+                        // The time of a view ignores transactions from a clock that was ahead.
+                        data.published().time().max(time.last()),
                         bytes));
     }
 

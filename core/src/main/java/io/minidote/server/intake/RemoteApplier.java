@@ -125,6 +125,7 @@ public final class RemoteApplier {
         slices =
                 new SliceApplier(
                         data,
+                        inbox,
                         output,
                         exchange.scopes(),
                         histories,

@@ -13,6 +13,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SliceCodec;
 import io.minidote.server.data.Contents;
+import io.minidote.server.data.Inbox;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.ScopeRules;
 import io.minidote.server.integrity.FalseHistories;
@@ -34,6 +35,7 @@ final class SliceApplier {
     private record Chain(ReplicaId sender, int number, VectorClock end) {}
 
     private final Contents data;
+    private final Inbox inbox;
     private final ReplicaOutput output;
     private final ScopeRules rules;
     private final FalseHistories histories;
@@ -47,11 +49,13 @@ final class SliceApplier {
     /// @param receive takes in a frame of a peer, and returns whether it was new
     SliceApplier(
             Contents data,
+            Inbox inbox,
             ReplicaOutput output,
             ScopeRules rules,
             FalseHistories histories,
             BiPredicate<ReplicaId, Frame> receive) {
         this.data = data;
+        this.inbox = inbox;
         this.output = output;
         this.rules = rules;
         this.histories = histories;
@@ -69,6 +73,8 @@ final class SliceApplier {
         if (slice == null || !data.delivered().covers(slice.since()) || !continues(from, slice)) {
             return;
         }
+        // A skipped event may be later than the step that follows it.
+        inbox.follow(message.time());
         for (var step : slice.steps()) {
             if (!skipTo(from, step.before(), step.tagged().time())
                     || !deliver(from, step.tagged())) {
