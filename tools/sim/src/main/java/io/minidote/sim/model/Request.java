@@ -6,6 +6,7 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.Replacements;
@@ -62,8 +63,14 @@ final class Request {
             expire(key, end);
         }
         var isKnown = begin(key, isOver || end <= execution.now());
+        // A step without an effect may still undo an earlier one of this request.
+        var changed = new LinkedHashSet<Key<?, ?, ?>>();
         for (var step : steps) {
-            if (step.key().type() != Replacements.TYPE && (!isOver || step.effect() != null)) {
+            if (step.effect() != null) {
+                changed.add(step.key());
+            }
+            if (step.key().type() != Replacements.TYPE
+                    && (!isOver || changed.contains(step.key()))) {
                 isKnown &= add(step);
             }
         }
