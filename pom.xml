@@ -517,9 +517,9 @@
                             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
                         </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
-                             into what they hold, such as comparators. Without the optimiser a JVM has only 48 MiB
+                             into what they hold, such as comparators and predicates. Without the optimiser a JVM has only 48 MiB
                              for compiled code, and discards some of it early. -->
-                        <argLine>${test.compiler} -XX:ReservedCodeCacheSize=240m ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+                        <argLine>${test.compiler} -XX:ReservedCodeCacheSize=240m ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.function=ALL-UNNAMED</argLine>
                     </configuration>
                 </plugin>
                 <plugin>
