@@ -326,7 +326,7 @@ final class ExpiryRules {
 
     /// Sets or removes the time to live of a key.
     Prepared<Expiry.Operation> live(OpenKey key, Expiry.Operation life) {
-        var keeps = life instanceof Expiry.Operation.Free && life.equals(Expiry.Operation.KEEP);
+        var keeps = life instanceof Expiry.Operation.Free && life.equals(Expiry.KEEP);
         if (assigned == key && !keeps) {
             assigned = null;
         }
@@ -387,7 +387,7 @@ final class ExpiryRules {
 
     private static Expiry.Operation keeping(OpenKey key) {
         return isDeleted(key)
-                ? Expiry.Operation.KEEP
+                ? Expiry.KEEP
                 : key.seen.get(Expiry.TYPE).keeping(key.seen.get(StringValue.TYPE));
     }
 

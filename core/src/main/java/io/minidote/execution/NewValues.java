@@ -121,7 +121,7 @@ public final class NewValues {
                     case StringValue.Operation.Assign _ -> false;
                     case StringValue.Operation _ ->
                             !visible.get(new Field<>(name, StringValue.TYPE)).exists();
-                    default -> Expiry.Operation.KEEP.equals(change.operation());
+                    default -> Expiry.KEEP.equals(change.operation());
                 };
         return isNew ? name : null;
     }

@@ -99,8 +99,7 @@ class TransactionBuilderTest {
             case 17, 18, 19, 20 ->
                     writing -> add(writing, string, n == 4 ? Long.MAX_VALUE / 3 : n - 2);
             default -> {
-                var life =
-                        n == 0 ? new Expiry.Operation.ExpireAt(millis + 50) : Expiry.Operation.KEEP;
+                var life = n == 0 ? new Expiry.Operation.ExpireAt(millis + 50) : Expiry.KEEP;
                 yield writing -> writing.update(new Key<>(BUCKET, name, Expiry.TYPE), life);
             }
         };

@@ -111,7 +111,7 @@ class ExpiringWhileSilentTest {
         switch (write) {
             case "increment" -> a.update(delete, increment("k"));
             case "assign" -> a.update(delete, increment("k"), set("k", "1"));
-            default -> a.update(delete, set("k", "1"), new Change<>(life, Expiry.Operation.KEEP));
+            default -> a.update(delete, set("k", "1"), new Change<>(life, Expiry.KEEP));
         }
         assertThat(a.value(string("k"))).hasToString("1");
         assertThat(a.view.read(life).value()).isEqualTo(Expiry.NEVER);

@@ -262,9 +262,7 @@ class SharedTransactionTest {
             default ->
                     new Change<>(
                             new Key<>(BUCKET, name, Expiry.TYPE),
-                            random.nextBoolean()
-                                    ? Expiry.Operation.KEEP
-                                    : new Expiry.Operation.Persist());
+                            random.nextBoolean() ? Expiry.KEEP : new Expiry.Operation.Persist());
         };
     }
 

@@ -68,6 +68,10 @@ public record Expiry(DotFun<Expiry.Life> lives)
     /// The note on a reissued life that finds no content.
     public static final String NO_CONTENT = "its content has been removed, or has expired";
 
+    /// Keeps the time to live, for an assignment of the same transaction. As a constant of
+    /// [Operation], it could make two threads wait for each other's initialisation of a class.
+    public static final Operation KEEP = new Operation.Free(Optional.of(HybridTime.ZERO));
+
     /// The end of an unlimited life.
     static final long FOREVER = Long.MAX_VALUE;
 
@@ -182,9 +186,6 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
         /// Leaves this life to updates that the removal of the content had not seen.
         record Leave(long until) implements Operation {}
-
-        /// Keeps the time to live, for an assignment of the same transaction.
-        Operation KEEP = new Free(Optional.of(HybridTime.ZERO));
 
         /// The form of the operation that is written once every member knows of times.
         default Operation timed() {

@@ -75,7 +75,7 @@ public record FieldLives(RecursiveResetMap map) {
             RecursiveResetMap before,
             HybridTime stamped,
             ReplicaId self) {
-        if (life.equals(Expiry.Operation.KEEP)) {
+        if (life.equals(Expiry.KEEP)) {
             return map.fields().lives(name).lives().isEmpty()
                     ? List.of(say(name, new FieldLives(before).keeping(name)))
                     : List.of();

@@ -182,7 +182,7 @@ public final class Lifetimes {
     /// The operation on the expiry of a key or field, for a time that has not passed.
     static Expiry.Operation operation(Life life) {
         return switch (life) {
-            case Life.Kept _ -> Expiry.Operation.KEEP;
+            case Life.Kept _ -> Expiry.KEEP;
             case Life.Dropped _ -> DROP;
             case Life.Endless _ -> new Expiry.Operation.Persist();
             case Life.Until(var millis) ->
