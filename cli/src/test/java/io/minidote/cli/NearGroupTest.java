@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,6 +96,28 @@ class NearGroupTest {
         assertThat(hubs.primary()).isEqualTo(primary);
         here.check("INCR cuts", ":7");
         there.check("INCR cuts", ":8");
+    }
+
+    /// A follower decides by its own data whether a new client has to log in.
+    @Test
+    void everyFollowerHasAChangedUserWhenTheReplyComes() throws Exception {
+        var operator = hubs.client(hubs.primary());
+        var followers = List.of(FOLLOWER, hubs.otherFollower());
+        try {
+            for (var round = 0; round < 20; round++) {
+                for (var follower : followers) {
+                    var isOpen = round % 2 == 1;
+                    operator.check(
+                            "ACL SETUSER default " + (isOpen ? "resetpass" : "nopass"), "+OK");
+                    operator.check(
+                            "ACL SETUSER default " + (isOpen ? "nopass" : "resetpass"), "+OK");
+                    assertThat(hubs.client(follower).ask("PING"))
+                            .startsWith(isOpen ? "+PONG" : "-NOAUTH");
+                }
+            }
+        } finally {
+            operator.check("ACL SETUSER default nopass", "+OK");
+        }
     }
 
     @Test

@@ -273,7 +273,9 @@ public final class Authentication {
         }
         await(
                 prepared,
-                rules -> updates.update(change(request, name, rules).holding(request.weight())));
+                rules ->
+                        updates.updateAtNearHubs(
+                                change(request, name, rules).holding(request.weight())));
     }
 
     private Intent change(Request request, Bytes name, Users.Rules rules) {
