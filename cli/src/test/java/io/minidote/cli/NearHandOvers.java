@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import static io.minidote.cli.NearHubs.FOLLOWER;
 import static io.minidote.cli.ShardsInTest.eventually;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -170,6 +171,22 @@ abstract class NearHandOvers {
         one.raw("x".repeat(100_000) + "\r\n");
         one.check("EXEC; STRLEN b", "+QUEUED; [:2, +OK, +OK]; :400000");
         other.check("2", ":12");
+    }
+
+    /// One thread of the primary hashes all these passwords, for longer than a hand-over waits.
+    @Test
+    void requestsThatWaitForAPasswordContinue() throws IOException {
+        one.check("ACL SETUSER shop on >first +@all ~*", "+OK");
+        var guest = hubs.client(hubs.primary());
+        var passwords = IntStream.range(0, 6).mapToObj(" >p%d"::formatted).collect(joining());
+        one.send("ACL SETUSER shop" + passwords + "; INCR after");
+        other.check("GET after", "nil");
+        guest.send("AUTH shop wrong; PING");
+        hubs.handOver();
+        one.expect("+OK; :1");
+        assertThat(guest.next()).startsWith("-WRONGPASS");
+        guest.expect("+PONG");
+        other.check("AUTH shop p5", "+OK");
     }
 
     @Test

@@ -33,7 +33,8 @@ record NearSessions(
     /// A claimant waits this long for subscribers. Later ones may miss messages.
     private static final Duration GATHERING = Duration.ofMillis(500);
 
-    /// An ending primary closes the connections that may still begin a write after this time.
+    /// An ending primary waits this long for requests that may still begin a write. Then it gives
+    /// them to its successor, or else closes their connections.
     private static final Duration SETTLING = Duration.ofSeconds(1);
 
     @Override
@@ -55,7 +56,10 @@ record NearSessions(
     @Override
     public void settle(Runnable then) {
         var _ =
-                whenAll(each -> each.dispatcher().beginsNoWrite(), SETTLING, Connection::close)
+                whenAll(
+                                each -> each.dispatcher().beginsNoWrite(),
+                                SETTLING,
+                                NearSessions::stopWrites)
                         .thenCompose(_ -> door.acceptedWrites().settle())
                         .thenCompose(_ ->
                                 door.groupNotices()
@@ -63,6 +67,13 @@ record NearSessions(
                                         .completeOnTimeout(
                                                 null, SETTLING.toMillis(), TimeUnit.MILLISECONDS))
                         .thenRun(then);
+    }
+
+    private static void stopWrites(Connection late) {
+        late.dispatcher().withdrawUnfinished();
+        if (!late.dispatcher().beginsNoWrite()) {
+            late.close();
+        }
     }
 
     /// Completes when each connection has met a condition on its event loop, or has had its time.

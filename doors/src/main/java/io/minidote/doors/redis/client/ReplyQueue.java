@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyQueue {
 
     /// A request that has not begun; the later ones wait behind it.
-    private record Held(BooleanSupplier ready, Runnable begin) {}
+    ///
+    /// @param repeatable the request, if it may begin anew at another node
+    private record Held(
+            BooleanSupplier ready,
+            Runnable begin,
+            boolean mayWrite,
+            @Nullable Request repeatable) {}
 
     /// Batches with this memory keep the writer busy. Further ones would only wait in the heap.
     private static final long MOST_BYTES = 4 << 20;
@@ -226,6 +233,16 @@ public final class ReplyQueue {
         return held.isPresent();
     }
 
+    /// Whether a held request may still change data.
+    public boolean holdsWrite() {
+        return held.isPresent() && held.get().mayWrite();
+    }
+
+    /// The request of [#holdForWork], while it waits.
+    public Optional<Request> repeatable() {
+        return held.map(Held::repeatable);
+    }
+
     /// Forgets the held request, which has not begun.
     public void dropHeld() {
         held = Optional.empty();
@@ -243,11 +260,26 @@ public final class ReplyQueue {
 
     /// Begins a request as soon as `ready` is true; later ones wait behind it.
     public void hold(BooleanSupplier ready, Runnable begin) {
-        if (ready.getAsBoolean()) {
-            begin.run();
+        hold(new Held(ready, begin, true, null));
+    }
+
+    /// The same for a request that changes no data, so a change of the primary need not wait.
+    public void holdWithoutWrite(BooleanSupplier ready, Runnable begin) {
+        hold(new Held(ready, begin, false, null));
+    }
+
+    /// Holds a request that has changed nothing, until another thread has done some work for it.
+    public <T> void holdForWork(Request request, CompletableFuture<T> work, Consumer<T> begin) {
+        var _ = work.thenRun(client::wake);
+        hold(new Held(work::isDone, () -> begin.accept(work.join()), true, request));
+    }
+
+    private void hold(Held request) {
+        if (request.ready().getAsBoolean()) {
+            request.begin().run();
         } else {
             sendBatch();
-            held = Optional.of(new Held(ready, begin));
+            held = Optional.of(request);
         }
     }
 
@@ -258,13 +290,11 @@ public final class ReplyQueue {
     }
 
     private void decode(RedisRoute route, Request request, Runnable begin) {
-        var outcome =
-                client.door().longReads().decode(Objects.requireNonNull(route.decoding()), request);
-        var _ = outcome.thenRun(client::wake);
-        hold(
-                outcome::isDone,
-                () -> {
-                    request.keepDecoded(outcome.join());
+        holdForWork(
+                request,
+                client.door().longReads().decode(Objects.requireNonNull(route.decoding()), request),
+                outcome -> {
+                    request.keepDecoded(outcome);
                     begin.run();
                 });
     }

@@ -222,13 +222,13 @@ public final class Authentication {
 
     private <T> void await(CompletableFuture<T> result, Consumer<T> then) {
         var _ = result.thenRun(client::wake);
-        replyQueue.hold(result::isDone, () -> then.accept(result.join()));
+        replyQueue.holdWithoutWrite(result::isDone, () -> then.accept(result.join()));
     }
 
     /// Continues when a condition holds, or after a time.
     private void await(BooleanSupplier condition, Duration limit, Runnable then) {
         var deadline = System.nanoTime() + limit.toNanos();
-        replyQueue.hold(
+        replyQueue.holdWithoutWrite(
                 () -> {
                     cancelLook.run();
                     if (condition.getAsBoolean() || System.nanoTime() - deadline >= 0) {
@@ -271,7 +271,8 @@ public final class Authentication {
             replyQueue.reply(Answer.error(wrong.why()));
             return;
         }
-        await(
+        replyQueue.holdForWork(
+                request,
                 prepared,
                 rules ->
                         updates.updateAtNearHubs(

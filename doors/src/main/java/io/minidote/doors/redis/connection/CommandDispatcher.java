@@ -202,7 +202,7 @@ public final class CommandDispatcher {
     /// Whether the replica has all writes of this client, if no further request passes its checks.
     public boolean beginsNoWrite() {
         return client.clientInfo().staysAtHome
-                || (!replyQueue.isHolding() || unchecked != null)
+                || (!replyQueue.holdsWrite() || unchecked != null)
                         && (!updates.isBlocked() || moves.runsReads());
     }
 
@@ -214,6 +214,18 @@ public final class CommandDispatcher {
             replyQueue.dropHeld();
             putBack(request);
         }
+    }
+
+    /// Makes a request that waits for the work of another thread the next one again. The next
+    /// primary then repeats that work.
+    public void withdrawUnfinished() {
+        replyQueue
+                .repeatable()
+                .ifPresent(request -> {
+                    replyQueue.dropHeld();
+                    putBack(request);
+                    client.wake();
+                });
     }
 
     private void putBack(Request request) {
