@@ -42,6 +42,10 @@ public final class Move {
             "a switch to another database holds the writes; if it was interrupted, repeat minidote"
                     + " import --switch, or end it with --abandon";
 
+    /// A node that reissues updates waits for the end of a hold, and meanwhile takes no command.
+    public static final String IF_NONE_SERVES =
+            "; if no node serves, add an empty one, and run the command there";
+
     public static final String FILLING =
             "minidote import moves a database here, which serves after the switch; if this node's"
                     + " disk is from before the switch, repeat minidote import --switch";

@@ -203,7 +203,8 @@ class ReturnConflictsTest {
         move(Phase.PREPARED);
         move(Phase.HELD);
 
-        assertThat(successor.reissueAll(updates)).isEqualTo(new Response.Loading(Move.HELD));
+        assertThat(successor.reissueAll(updates))
+                .isEqualTo(new Response.Loading(Move.HELD + Move.IF_NONE_SERVES));
         move(end);
         successor.reissueAll(updates);
 

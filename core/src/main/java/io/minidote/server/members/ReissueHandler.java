@@ -24,6 +24,7 @@ import io.minidote.server.life.Work;
 import io.minidote.server.time.Times;
 import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Location;
+import io.minidote.state.Move;
 import io.minidote.state.SealedAnswer;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
@@ -335,7 +336,7 @@ final class ReissueHandler {
     private @Nullable Response notNow(ReissueDraft draft) {
         var move = data.move();
         if (!move.takesWrites() && !move.hasMoved()) {
-            return new Response.Loading(move.obstacle().orElseThrow());
+            return new Response.Loading(move.obstacle().orElseThrow() + Move.IF_NONE_SERVES);
         }
         if (!writer.mayWrite(draft.effects())) {
             return new Response.Loading(writer.notYet());
