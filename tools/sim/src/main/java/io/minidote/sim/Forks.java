@@ -121,6 +121,8 @@ final class Forks {
         followAdvice(copied);
         var _ = quiet.await("two disks have written under one id");
         var _ = findings();
+        // Meanwhile a node may have removed expired content.
+        var _ = quiet.await("the last look at the nodes");
         ofOthers.addAll(ofRunningDisk);
         run.tell(
                 new Event.ForkEnded(

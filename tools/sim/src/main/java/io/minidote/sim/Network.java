@@ -129,11 +129,25 @@ final class Network {
         directions.put(node.name(), outgoing);
     }
 
-    /// Disconnects a node for good.
+    /// Disconnects a node for good. After the faults only a chain of links may work. The neighbours
+    /// of the node then close its gap.
     void remove(SimulatedNode node) {
+        if (run.isCalm && !node.isEdge()) {
+            var neighbours =
+                    outgoings(node.name()).keySet().stream()
+                            .filter(it -> !run.roles.isEdge(it) && works(node.name(), it))
+                            .toList();
+            neighbours.forEach(from -> neighbours.forEach(to -> bridge(from, to)));
+        }
         nodes.remove(node.name());
         directions.remove(node.name());
         directions.values().forEach(outgoing -> outgoing.remove(node.name()));
+    }
+
+    private void bridge(String from, String to) {
+        if (!from.equals(to) && direction(from, to).cut) {
+            heal(from, to);
+        }
     }
 
     private Map<String, Direction> outgoings(String from) {

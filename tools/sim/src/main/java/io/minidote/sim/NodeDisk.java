@@ -24,6 +24,7 @@ import io.minidote.replica.Settings;
 import io.minidote.server.life.NodeLife;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.model.StreamEnds;
 import io.minidote.sim.tally.Count;
 import io.minidote.sim.workload.Stock;
 import io.minidote.state.Digest;
@@ -381,7 +382,7 @@ final class NodeDisk {
         durable = durable.join(saved.view().clock());
         certain = durable;
         trace("adopts", saved.view().clock(), saved.view().clock().hashCode());
-        run.tell(new Event.Holds(self, heads));
+        run.tell(new Event.Holds(self, new StreamEnds(heads, StreamEnds.runsIn(saved.view()))));
         run.tell(new Event.Adopted(self, saved.view().clock()));
         tell.accept(new Input.Persisted(saved.appends()));
         return true;

@@ -4,6 +4,7 @@ import io.minidote.broadcast.Head;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Settings;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.model.StreamEnds;
 import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
@@ -54,6 +55,7 @@ record Recovery(
             node.run().tally.add(Count.STARTED_FROM_SNAPSHOT);
         }
         var settings = SmallSettings.of(node, freshCluster, salt);
+        var runs = StreamEnds.runsIn(saved.view());
         var subject = maker.make(node.self(), settings, node.altered(saved));
         var heads = new HashMap<>(saved.heads());
         var points = new NodePoints(node, subject, disk, saved.appends());
@@ -69,14 +71,15 @@ record Recovery(
                         saved.view().clock(),
                         frame -> {
                             node.run().tell(new Event.Replayed(node.self(), frame));
-                            heads.put(
-                                    frame.first().replica(),
-                                    Head.of(NodeDisk.decode(frame, heads)));
+                            var origin = frame.first().replica();
+                            var tagged = NodeDisk.decode(frame, heads);
+                            heads.put(origin, Head.of(tagged));
+                            StreamEnds.runsIn(tagged).ifPresent(it -> runs.put(origin, it));
                             subject.replay(frame);
                             points.replayed();
                         },
                         Progress.SILENT);
-        node.run().tell(new Event.Holds(node.self(), heads));
+        node.run().tell(new Event.Holds(node.self(), new StreamEnds(heads, runs)));
         points.open(log);
         return new Recovery(settings, subject, log, points, snapshots, heads);
     }

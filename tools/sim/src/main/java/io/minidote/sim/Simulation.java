@@ -290,7 +290,7 @@ public final class Simulation {
         run.tell(new Event.Healed(outcomes()));
         isQuiet = isQuiet && probe();
         tightMemory.stop();
-        isQuiet = isQuiet && visit() && scaleDown();
+        isQuiet = isQuiet && visit() && repairGroup() && scaleDown();
         var outcomes = outcomes();
         run.tell(new Event.Ended(outcomes));
         if (outcomes.stream().anyMatch(outcome -> FoldedTotals.areIn(outcome.view()))) {
@@ -369,6 +369,12 @@ public final class Simulation {
         }
         years.visitCalmly(pace::runFor);
         return quiet.await("the visits");
+    }
+
+    /// A voter can't leave a group without a majority.
+    private boolean repairGroup() {
+        return strongOperator.filter(it -> it.repairMajority(pace)).isEmpty()
+                || quiet.await("the restart of the group");
     }
 
     private boolean scaleDown() {

@@ -103,13 +103,7 @@ final class StrongOperator {
         if (node.published().strong().isEmpty()) {
             return;
         }
-        if (!isAnswered(pace, () -> hasLostMajority(node) && silent(node).isEmpty())) {
-            run.tell(new Event.GroupStuck(group(node), hasLostMajority(node), silent(node)));
-            restart(node);
-            if (!isAnswered(pace, () -> false)) {
-                run.tell(new Event.GroupStuck(group(node), false, List.of()));
-            }
-        }
+        awaitAnswers(pace, node);
         if (removes) {
             var isForced = chance.percent(30);
             for (var rule : rules) {
@@ -122,6 +116,29 @@ final class StrongOperator {
                         Asker.NOBODY);
             }
         }
+    }
+
+    private void awaitAnswers(Pace pace, SimulatedNode node) {
+        if (!isAnswered(pace, () -> hasLostMajority(node) && silent(node).isEmpty())) {
+            run.tell(new Event.GroupStuck(group(node), hasLostMajority(node), silent(node)));
+            restart(node);
+            if (!isAnswered(pace, () -> false)) {
+                run.tell(new Event.GroupStuck(group(node), false, List.of()));
+            }
+        }
+    }
+
+    /// The final phases replace members too, as after a power loss with a weak sync. If the group
+    /// has lost its majority by that, it must answer after a restart.
+    ///
+    /// @return whether it had lost it
+    boolean repairMajority(Pace pace) {
+        var node = nodes.hubs().getFirst();
+        var isLost = node.published().strong().group().isPresent() && hasLostMajority(node);
+        if (isLost) {
+            awaitAnswers(pace, node);
+        }
+        return isLost;
     }
 
     /// A group that has begun must decide in a chain, too. The way to the far end may be longer

@@ -3,7 +3,6 @@ package io.minidote.sim.checker;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -16,6 +15,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
 import io.minidote.scope.EdgeScope;
 import io.minidote.sim.model.Execution;
+import io.minidote.sim.model.StreamEnds;
 import io.minidote.sim.workload.Decision;
 import io.minidote.sim.workload.Mark;
 import io.minidote.state.Location;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// An event of a run, as checkers receive it.
@@ -50,11 +49,7 @@ public sealed interface Event {
             implements Event {}
 
     /// The data of a replica ends with these frames. It is about to start, or has merged a state.
-    record Holds(ReplicaId at, Map<ReplicaId, Head> heads) implements Event {
-        public Holds {
-            heads = new TreeMap<>(heads);
-        }
-    }
+    record Holds(ReplicaId at, StreamEnds ends) implements Event {}
 
     /// A replica that starts checks its identity. Without an answer that takes this time.
     record BeganIdentityCheck(ReplicaId at, Duration limit) implements Event {}

@@ -46,7 +46,7 @@ final class P6Durable extends Checker {
     private void judge(Event event) {
         switch (event) {
             case Event.Appended(var at, var tagged) -> writes.logged(at, tagged);
-            case Event.Holds(var at, var heads) -> writes.holds(at, heads);
+            case Event.Holds(var at, var ends) -> writes.holds(at, ends);
             case Event.Adopted(var at, var clock) -> persisted.put(at, clock);
             case Event.Persisted(var at, var frame) ->
                     persisted.put(

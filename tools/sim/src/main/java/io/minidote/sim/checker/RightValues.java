@@ -39,7 +39,7 @@ final class RightValues extends Checker {
             case Event.Ran(var client, var request, var execution) ->
                     model.ran(client, request, execution);
             case Event.Appended(var at, var tagged) -> model.logged(at, tagged);
-            case Event.Holds(var at, var heads) -> model.holds(at, heads);
+            case Event.Holds(var at, var ends) -> model.holds(at, ends);
             case Event.Answered(var at, var request, Response.Updated(var clock, _), _) ->
                     model.acknowledged(at, request.number(), clock);
             case Event.Published(var at, var view) -> count(model.compareChanged(at, view));

@@ -91,7 +91,7 @@ public final class TrueHistories extends Checker {
             }
             case Event.Published(var at, var view) -> stable.put(at, view.stable());
             case Event.Appended(var at, var tagged) -> appended(at, tagged);
-            case Event.Holds(var at, var heads) -> pasts.holds(at, heads);
+            case Event.Holds(var at, var ends) -> pasts.holds(at, ends);
             case Event.Measured measured -> findings.put(measured.at(), measured.status().faults());
             case Event.PutAside entry -> listed.add(entry);
             case Event.Cloned _ -> hasFork = true;

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.model.StreamEnds;
 import io.minidote.state.StrongFact;
 import io.minidote.transaction.Transaction;
 import java.util.HashMap;
@@ -37,15 +38,15 @@ public final class WholeEvents {
                 }
                 checkers.accept(event);
             }
-            case Event.Holds(var at, var heads) -> checkers.accept(holds(at, heads));
+            case Event.Holds(var at, var ends) -> checkers.accept(holds(at, ends));
             default -> checkers.accept(event);
         }
     }
 
-    private Event holds(ReplicaId at, Map<ReplicaId, Head> heads) {
-        var whole = new TreeMap<>(heads);
+    private Event holds(ReplicaId at, StreamEnds ends) {
+        var whole = new TreeMap<>(ends.heads());
         var clock = VectorClock.EMPTY;
-        for (var head : heads.entrySet()) {
+        for (var head : ends.heads().entrySet()) {
             if (head.getValue().counter() > 0) {
                 var last = new Dot(head.getKey(), head.getValue().counter());
                 whole.put(head.getKey(), Head.of(at(last)));
@@ -53,7 +54,7 @@ public final class WholeEvents {
             }
         }
         told.put(at, clock);
-        return new Event.Holds(at, whole);
+        return new Event.Holds(at, new StreamEnds(whole, ends.runs()));
     }
 
     /// A skip may precede that of its dependencies, which are then told first.

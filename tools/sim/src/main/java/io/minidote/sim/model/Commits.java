@@ -1,6 +1,6 @@
 package io.minidote.sim.model;
 
-import io.minidote.broadcast.Head;
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -31,6 +31,9 @@ final class Commits {
 
         /// The time of its frame, which may have several sections.
         final HybridTime frameTime;
+
+        /// The list of runs that its origin had announced last.
+        Bytes runs = Bytes.EMPTY;
 
         /// The sequence number of the latest append at another replica than its origin.
         long spread;
@@ -86,6 +89,8 @@ final class Commits {
                             .findFirst();
             var version = old.orElseGet(() -> new Version(add(at, section), section, frame.time()));
             if (old.isEmpty()) {
+                version.runs =
+                        StreamEnds.runsIn(section).orElseGet(() -> runsBefore(at, section.first()));
                 known.add(version);
             }
             if (!at.equals(section.first().replica())) {
@@ -94,6 +99,14 @@ final class Commits {
             held(at).set(version.commit.number);
             listener.logged(version.commit, section, old.isEmpty());
         }
+    }
+
+    private Bytes runsBefore(ReplicaId at, Dot first) {
+        var before =
+                first.counter() == 1
+                        ? null
+                        : versions.get(new Dot(first.replica(), first.counter() - 1));
+        return before == null ? Bytes.EMPTY : held(at, before).runs;
     }
 
     private Commit add(ReplicaId at, Tagged<Transaction> tagged) {
@@ -109,15 +122,16 @@ final class Commits {
 
     /// Notes that a replica starts, or has merged a state.
     ///
-    /// @param heads the last frame of each origin in its data
-    /// @return the commits with which these frames end
-    List<Commit> holds(ReplicaId at, Map<ReplicaId, Head> heads) {
+    /// @return the commits with which the last frames in its data end
+    List<Commit> holds(ReplicaId at, StreamEnds ends) {
         var last = new ArrayList<Commit>();
-        heads.forEach((origin, head) -> {
-            if (head.counter() > 0) {
-                last.add(commit(at, new Dot(origin, head.counter()), head.time()));
-            }
-        });
+        ends.heads()
+                .forEach((origin, head) -> {
+                    if (head.counter() > 0) {
+                        var runs = ends.runs().getOrDefault(origin, Bytes.EMPTY);
+                        last.add(commit(at, new Dot(origin, head.counter()), head.time(), runs));
+                    }
+                });
         var data = held(at);
         heldEarlier.computeIfAbsent(at, _ -> new BitSet()).or(data);
         data.clear();
@@ -125,10 +139,12 @@ final class Commits {
         return last;
     }
 
-    private Commit commit(ReplicaId at, Dot last, HybridTime time) {
+    private Commit commit(ReplicaId at, Dot last, HybridTime time, Bytes runs) {
         return versions.getOrDefault(last, List.of()).stream()
                 .filter(it -> it.frameTime.equals(time))
-                .max(LIKELIER)
+                .max(
+                        Comparator.<Version, Boolean>comparing(it -> it.runs.equals(runs))
+                                .thenComparing(LIKELIER))
                 .orElseThrow(
                         () -> new Mismatch("%s has %s of %s, which no log has had", at, last, time))
                 .commit;

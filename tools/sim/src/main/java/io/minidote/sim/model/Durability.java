@@ -1,12 +1,10 @@
 package io.minidote.sim.model;
 
-import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.transaction.Transaction;
 import java.util.BitSet;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -38,8 +36,8 @@ public final class Durability {
     }
 
     /// A replica starts, or has merged a state.
-    public void holds(ReplicaId at, Map<ReplicaId, Head> heads) {
-        var _ = commits.holds(at, heads);
+    public void holds(ReplicaId at, StreamEnds ends) {
+        var _ = commits.holds(at, ends);
     }
 
     /// A replica has answered an update with this clock.

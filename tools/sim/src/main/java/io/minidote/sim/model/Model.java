@@ -1,7 +1,6 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
-import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -86,8 +85,8 @@ public final class Model {
     /// A replica is about to start, or has merged a state.
     ///
     /// @param heads the last frame of each origin in its data
-    public void holds(ReplicaId at, Map<ReplicaId, Head> heads) {
-        var _ = commits.holds(at, heads);
+    public void holds(ReplicaId at, StreamEnds ends) {
+        var _ = commits.holds(at, ends);
     }
 
     public void started(ReplicaId at) {

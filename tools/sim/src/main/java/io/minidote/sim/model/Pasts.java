@@ -1,11 +1,9 @@
 package io.minidote.sim.model;
 
-import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.transaction.Transaction;
 import java.util.BitSet;
-import java.util.Map;
 
 /// The rule that a replica has the very transactions that each of its transactions depends on.
 /// Others under the same dots don't count. Its methods throw a [Mismatch].
@@ -29,8 +27,8 @@ public final class Pasts {
     }
 
     /// A replica starts, or has merged a state. Its data must have one history of each origin.
-    public void holds(ReplicaId at, Map<ReplicaId, Head> heads) {
-        for (var last : commits.holds(at, heads)) {
+    public void holds(ReplicaId at, StreamEnds ends) {
+        for (var last : commits.holds(at, ends)) {
             var others = (BitSet) commits.held(at).clone();
             others.andNot(last.delivered);
             for (var other : others.stream().mapToObj(commits::get).toList()) {
