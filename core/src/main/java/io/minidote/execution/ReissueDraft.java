@@ -235,6 +235,10 @@ public final class ReissueDraft {
             original.note(Deletions.WINS);
             return Prepared.nothing();
         }
+        if (effect.effect() instanceof Expiry.Operation.Leave
+                && !slot.get(Deletions.TYPE).allSeen(start.seen()::contains)) {
+            return Prepared.as(effect.effect()); // its own deletion has removed all other lives
+        }
         return slot.get(type) instanceof Expiry expiry
                 ? (Prepared<E>)
                         expiry.again(

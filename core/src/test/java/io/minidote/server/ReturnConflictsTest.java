@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
@@ -20,10 +21,12 @@ import io.minidote.state.Location;
 import io.minidote.state.Move;
 import io.minidote.state.MoveFact.Phase;
 import io.minidote.state.View;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -87,6 +90,23 @@ class ReturnConflictsTest {
         updates.forEach(successor::reissue);
 
         assertThat(successor.notes).hasSize(1);
+    }
+
+    /// As after a healed partition, the set stays beside the life that the deletion has left.
+    @Test
+    void aWinningDeletionLeavesItsLife() {
+        write("a", INCR, expireAt(FAR));
+        cut();
+        write("c", new Change<>(KEY.object(Deletions.TYPE), Deletions.Operation.DELETE));
+        var add = new GrowOnlySet.Operation.Add(List.of(Bytes.of("x")));
+        write("a", new Change<>(KEY.object(GrowOnlySet.TYPE), add));
+        var successor = comeBack(_ -> true);
+
+        updates.forEach(successor::reissue);
+        cluster.settle();
+
+        assertThat(view().read(KEY.string()).exists()).isFalse();
+        assertThat(view().read(KEY.expiry()).value()).isEqualTo(FAR);
     }
 
     @Test
@@ -263,6 +283,11 @@ class ReturnConflictsTest {
     }
 
     private Successor comeBack() {
+        return comeBack(effect -> !effect.removes());
+    }
+
+    /// @param isWanted chooses the updates by their effects on the key
+    private Successor comeBack(Predicate<Effect<?, ?, ?>> isWanted) {
         var old = cluster.machine("c");
         cluster.settle();
         cluster.machine("a").forgetByForce("c");
@@ -277,7 +302,8 @@ class ReturnConflictsTest {
                         .filter(update ->
                                 update.payload().effects().stream()
                                         .anyMatch(it ->
-                                                it.key().key().equals(KEY.key()) && !it.removes()))
+                                                it.key().key().equals(KEY.key())
+                                                        && isWanted.test(it)))
                         .toList();
         var successor = new Successor(cluster.machine("c"));
         successor.read(old, cut);
