@@ -7,6 +7,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.state.StrongFact;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
@@ -24,6 +25,21 @@ import java.util.Map;
 final class Commits {
 
     private record Name(String node, long last, HybridTime time) {}
+
+    private record Original(Commit commit, List<Effect<?, ?, ?>> effects) {
+
+        /// Counts the effects of a reissue that change the same object at the same place, and again
+        /// those that are equal.
+        long likeness(List<Effect<?, ?, ?>> reissued) {
+            return reissued.stream().filter(this::changesSameObject).count()
+                    + reissued.stream().filter(effects::contains).count();
+        }
+
+        private boolean changesSameObject(Effect<?, ?, ?> other) {
+            return effects.stream()
+                    .anyMatch(it -> it.offset() == other.offset() && it.key().equals(other.key()));
+        }
+    }
 
     private static final class Version {
         final Commit commit;
@@ -66,7 +82,8 @@ final class Commits {
     /// By their last dots.
     private final Map<Dot, List<Version>> versions = new HashMap<>(); // never iterated
 
-    private final Map<Name, Commit> originals = new HashMap<>(); // never iterated
+    /// A name may have several, because the hybrid time stands still while it is ahead.
+    private final Map<Name, List<Original>> originals = new HashMap<>(); // never iterated
 
     /// The numbers of the commits in the data of each replica.
     private final Map<ReplicaId, BitSet> held = new HashMap<>(); // never iterated
@@ -163,19 +180,30 @@ final class Commits {
     }
 
     /// A reissue names the last counter and the time of its original. The updates of a copy get
-    /// another id of the same node.
+    /// another id of the same node. Of several versions it repeats the most similar one, or else
+    /// that in the last data of the forgotten replica.
     private void link(Commit commit, Transaction transaction) {
+        var effects = transaction.effects();
         if (transaction instanceof Transaction.Reissued(var of, var upTo, var time, _, _)) {
-            var original = originals.get(new Name(of.name(), upTo, time));
-            if (original != null) {
-                commit.original = original;
-                original.issues.add(commit);
-            }
-        } else if (!transaction.effects().isEmpty()) {
-            originals.put(
-                    new Name(commit.last.replica().name(), commit.last.counter(), commit.time),
-                    commit);
+            originals.getOrDefault(new Name(of.name(), upTo, time), List.of()).stream()
+                    .max(
+                            Comparator.<Original>comparingLong(it -> it.likeness(effects))
+                                    .thenComparing(it -> isAtOrigin(it.commit))
+                                    .thenComparingInt(it -> it.commit.number))
+                    .ifPresent(original -> {
+                        commit.original = original.commit;
+                        original.commit.issues.add(commit);
+                    });
+        } else if (!effects.isEmpty()) {
+            var name = new Name(commit.last.replica().name(), commit.last.counter(), commit.time);
+            originals
+                    .computeIfAbsent(name, _ -> new ArrayList<>(1))
+                    .add(new Original(commit, effects));
         }
+    }
+
+    private boolean isAtOrigin(Commit commit) {
+        return held(commit.last.replica()).get(commit.number);
     }
 
     /// A transaction that no clock ever covers.
