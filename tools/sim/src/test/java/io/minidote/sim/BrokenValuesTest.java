@@ -70,32 +70,49 @@ class BrokenValuesTest {
                             @Override
                             Input input(Input input) {
                                 return input instanceof Input.Received(var envelope)
-                                                && envelope.message()
-                                                        instanceof
-                                                        PeerMessage.Delivered(
-                                                                var clock,
-                                                                var floor,
-                                                                var stable,
-                                                                var time,
-                                                                var hears)
-                                        ? new Input.Received(
-                                                new Envelope(
-                                                        envelope.from(),
-                                                        envelope.cluster(),
-                                                        new PeerMessage.Delivered(
-                                                                clock,
-                                                                floor,
-                                                                stable,
-                                                                HybridTime.at(
-                                                                        time.instant()
-                                                                                .plusSeconds(30)),
-                                                                hears)))
+                                        ? new Input.Received(ahead(envelope))
                                         : input;
                             }
                         });
         assertThatThrownBy(() -> MemberAwayTest.persistAtTheAbsentMember(broken))
                 .isInstanceOf(PromiseBroken.class)
                 .hasMessageContainingAll("right values", "has reported only the time");
+    }
+
+    /// The senders make that error, so each removal has the reports that it needs.
+    @Test
+    void aMemberExtendsALifeAfterItHasReportedItsEnd() {
+        var broken =
+                breaking(real ->
+                        new Broken(real) {
+                            @Override
+                            List<Action> actions(List<Action> actions) {
+                                return actions.stream().map(this::changed).toList();
+                            }
+
+                            private Action changed(Action action) {
+                                return action instanceof Action.Send(var peer, var envelope)
+                                        ? new Action.Send(peer, ahead(envelope))
+                                        : action;
+                            }
+                        });
+        assertThatThrownBy(() -> MemberAwayTest.persistAtTheAbsentMember(broken))
+                .isInstanceOf(PromiseBroken.class)
+                .hasMessageContainingAll("right values", "lacks the extension");
+    }
+
+    /// The same with a later time, if it is a report.
+    private static Envelope ahead(Envelope envelope) {
+        if (!(envelope.message()
+                instanceof
+                PeerMessage.Delivered(var clock, var floor, var stable, var time, var hears))) {
+            return envelope;
+        }
+        var later = HybridTime.at(time.instant().plusSeconds(30));
+        return new Envelope(
+                envelope.from(),
+                envelope.cluster(),
+                new PeerMessage.Delivered(clock, floor, stable, later, hears));
     }
 
     /// A view in which nothing is left of the set shows what there was before.

@@ -2,13 +2,19 @@ package io.minidote.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Shareholder;
 import io.minidote.replica.Input;
 import io.minidote.replica.Writing;
+import io.minidote.sim.options.Feature;
 import io.minidote.sim.options.SimulationOptions;
 import java.lang.reflect.Proxy;
+import java.util.AbstractSet;
+import java.util.Iterator;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -68,11 +74,55 @@ class LimitsTest {
     void aReplicaThatAllowsTheWholeRemainderIsNoticed() {
         BrokenReplicas.checker("within the limit")
                 .in(LimitsTest::options)
-                .from(1)
+                .from(3)
                 .notices(
                         seated(shareholder ->
                                 new Shareholder(
                                         shareholder.self(), Set.of(shareholder.self()), true)));
+    }
+
+    /// Each hub takes itself for the first one, which gets a part of the remainder.
+    @Test
+    void sharesThatAreRoundedUpAreNoticed() {
+        BrokenReplicas.checker("equal shares")
+                .withOnly(Feature.RATE_LIMITS, Feature.CUTS)
+                .within(10)
+                .notices(
+                        placed(shareholder ->
+                                shareholder.members().stream()
+                                        .filter(it -> it.compareTo(shareholder.self()) >= 0)));
+    }
+
+    /// The remainder goes to a hub that does not exist.
+    @Test
+    void sharesThatAreRoundedDownAreNoticed() {
+        var first = new ReplicaId("0", 1);
+        BrokenReplicas.checker("equal shares")
+                .withOnly(Feature.RATE_LIMITS, Feature.CUTS)
+                .within(10)
+                .notices(
+                        placed(shareholder ->
+                                Stream.concat(Stream.of(first), shareholder.members().stream())));
+    }
+
+    /// Replicas that divide by the right number of hubs, but find their places in a wrong list.
+    private static Subject.Maker placed(Function<Shareholder, Stream<ReplicaId>> hubs) {
+        return seated(real ->
+                new Shareholder(
+                        real.self(),
+                        new AbstractSet<>() {
+                            @Override
+                            public Iterator<ReplicaId> iterator() {
+                                return hubs.apply(real).iterator();
+                            }
+
+                            @Override
+                            public int size() {
+                                return real.members().size();
+                            }
+                        },
+                        real.edges(),
+                        real.isKnown()));
     }
 
     @Test

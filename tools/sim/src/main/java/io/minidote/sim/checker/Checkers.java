@@ -53,6 +53,7 @@ public final class Checkers {
                 new EarlierViewsStay(),
                 new NeverBelowZero(),
                 new WithinTheLimit(),
+                new EqualShares(),
                 new NoItemIsLost(),
                 new NoUpdateVanishes(),
                 new NodesShowTheirWrites(),

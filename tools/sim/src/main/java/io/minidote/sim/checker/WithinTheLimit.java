@@ -63,11 +63,7 @@ public final class WithinTheLimit extends Checker {
                             Response.Updated(var clock, Allowance answer),
                             _)
                     when answer.allowed() -> {
-                var client =
-                        CLIENTS.stream()
-                                .filter(each -> each.name.equals(request.session()))
-                                .findFirst()
-                                .orElseThrow();
+                var client = client(request.session());
                 var window = new Limit.Window(client.limit, answer.window().toEpochMilli());
                 require(clock.get(at) > 0, "%s has allowed a request without an update", at);
                 if (!excused(isRepeated(window))) {
@@ -78,6 +74,10 @@ public final class WithinTheLimit extends Checker {
                     outcomes.forEach(outcome -> count(outcome.view().clock()));
             default -> {}
         }
+    }
+
+    static Client client(String session) {
+        return CLIENTS.stream().filter(it -> it.name.equals(session)).findFirst().orElseThrow();
     }
 
     private boolean isRepeated(Limit.Window window) {
