@@ -26,6 +26,7 @@
     <!-- The node reports problems between peers itself, so warnings are enough here. -->
     <logger name="org.jgroups" level="WARN"/>
     <logger name="io.netty" level="WARN"/>
-    <!-- MicroRaft warns of ordinary events. The node reports leaders and voters itself. -->
-    <logger name="io.microraft" level="ERROR"/>
+    <!-- MicroRaft warns of ordinary events. The node reports leaders and voters itself.
+         `simulate` sets log.consensus. -->
+    <logger name="io.microraft" level="${log.consensus:-ERROR}"/>
 </configuration>

@@ -5,6 +5,7 @@ import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
+import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -249,9 +250,11 @@ final class GuardedRaft implements Transport {
 
     void receive(GroupMessage.Raft received) {
         var message = received.message();
-        if (message instanceof AppendEntriesFailureResponse response
-                && lateRefusals.includes(response)) {
-            return;
+        if (message instanceof AppendEntriesFailureResponse response) {
+            if (lateRefusals.includes(response)) {
+                return;
+            }
+            forgetLostEntries(response, received.lastIndex());
         }
         lateRefusals.received(message);
         largeMessages.received(message);
@@ -271,6 +274,20 @@ final class GuardedRaft implements Transport {
         raft.handle(message);
         tasks.runReady();
         refusal = null;
+    }
+
+    /// A follower on a restored volume refuses entries behind those that it has acknowledged.
+    /// MicroRaft would never send these again. It is always safe to forget acknowledgements.
+    ///
+    /// @param lastIndex the end of the follower's log
+    private void forgetLostEntries(AppendEntriesFailureResponse response, long lastIndex) {
+        var leader = ((RaftNodeImpl) raft).state().leaderState();
+        var follower = leader == null ? null : leader.getFollowerStateOrNull(response.getSender());
+        if (follower != null
+                && response.getExpectedNextIndex() == follower.nextIndex()
+                && Math.min(lastIndex, follower.nextIndex() - 2) < follower.matchIndex()) {
+            follower.matchIndex(0);
+        }
     }
 
     @Override

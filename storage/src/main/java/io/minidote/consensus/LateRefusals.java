@@ -9,9 +9,8 @@ import java.util.Map;
 
 /// Recognises a follower's refusal of entries that its later acknowledgement has overtaken.
 ///
-/// MicroRaft takes such a refusal for the loss of an acknowledged entry, and logs the error "Cannot
-/// decrement next index". After a real loss the follower refuses later requests, too. So that error
-/// still appears.
+/// The leader would take such a refusal for the loss of an acknowledged entry, and might send a
+/// snapshot. After a real loss the follower refuses later requests, too.
 final class LateRefusals {
     /// The first acknowledgement of each seat's highest index in the latest term.
     private final Map<RaftEndpoint, AppendEntriesSuccessResponse> highest =

@@ -6,6 +6,7 @@ import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,22 @@ class GroupTest {
         assertThat(counts).containsExactly(1, 2, 3, 3, 5, 5, 5);
         assertThat(groups.node("g").status.leader()).contains(groups.leader().id);
         assertThat(groups.node("g").disk.list()).isEmpty();
+    }
+
+    /// Of two voters each is needed, and the leader keeps its term.
+    @Test
+    void aVoterOnAnEarlierCopyOfItsLogGetsTheEntriesAgain() throws IOException {
+        groups.join("ab").settledVoters();
+        var voter = groups.node("b");
+        var copy = new TreeMap<String, byte[]>();
+        voter.disk.list().forEach(file -> copy.put(file, voter.disk.content(file)));
+        assertThat(groups.run(500)).isPositive();
+
+        copy.forEach(voter.disk::put);
+        voter.restart();
+        groups.run(1_000);
+
+        assertThat(groups.run(3_000)).isPositive();
     }
 
     /// Each entry takes five seconds, and is proposed ten times a second.

@@ -156,6 +156,7 @@ public final class SimulateCommand implements PluginCommand {
     }
 
     private ExitCode simulate() throws IOException {
+        System.setProperty("log.consensus", "OFF"); // MicroRaft would report the injected faults
         var held = Campaign.run(this::options, seeds.first(), seeds.last(), keepsGoing, out());
         return held ? ExitCode.OK : ExitCode.FAILED;
     }
