@@ -288,6 +288,8 @@ public final class Replica {
                         watches,
                         writer,
                         expiryCollector,
+                        originRuns,
+                        history,
                         this::committed);
         failover =
                 new FailoverHandler(
@@ -583,8 +585,8 @@ public final class Replica {
         return strongHandler;
     }
 
-    private void committed(PeerMessage.Updates ofGroup) {
-        remoteApplier.updates(self, ofGroup);
+    private boolean committed(PeerMessage.Updates ofGroup) {
+        return remoteApplier.committed(ofGroup);
     }
 
     // --- the recovery

@@ -242,6 +242,11 @@ final class EntryDraft {
                 goesBack ? time : time.max(head.time().next()));
     }
 
+    /// Only the first transaction has new dependencies.
+    private int runs() {
+        return frames.isEmpty() ? host.nextRuns(group, after) : Tagged.UNNAMED_RUNS;
+    }
+
     private @Nullable Object commit(
             TransactionBuilder builder,
             Optional<NamedRequest> request,
@@ -273,13 +278,7 @@ final class EntryDraft {
         var out = new CausalWriter(128);
         out.limit(mostBytes(host));
         var frame =
-                new GrowingFrame(
-                        builder.start(),
-                        builder.start().seen(),
-                        Tagged.UNNAMED_RUNS,
-                        head,
-                        false,
-                        out);
+                new GrowingFrame(builder.start(), builder.start().seen(), runs(), head, false, out);
         var length = frame.add(effects, once, builder.announced(), mostBytes(host));
         if (!fits((long) length + Answers.length(result))) {
             return exceeds();
@@ -367,6 +366,7 @@ final class EntryDraft {
                                 stamp.seen(),
                                 stamp.seen(),
                                 stamp.time(),
+                                runs(),
                                 new Transaction.Changes(notes, Optional.empty(), answers)),
                         head));
         return new GroupEntry(frames, after.cutTo(group, 0));

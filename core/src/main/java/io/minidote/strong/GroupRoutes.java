@@ -80,7 +80,7 @@ final class GroupRoutes {
     }
 
     /// A route precedes the link: a member that sends checks does not hear this replica.
-    private ReplicaId next(ReplicaId member) {
+    ReplicaId next(ReplicaId member) {
         if (host.roles().isEdge()) {
             return host.uplink().orElse(member);
         }

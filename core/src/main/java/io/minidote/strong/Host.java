@@ -21,10 +21,12 @@ import io.minidote.replica.Settings;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.ExpiredKeys;
+import io.minidote.server.data.OriginRuns;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Resources;
 import io.minidote.server.data.Writer;
 import io.minidote.server.exchange.Exchange;
+import io.minidote.server.integrity.OwnHistory;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.knowledge.Known;
 import io.minidote.server.peers.Presence;
@@ -38,7 +40,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,9 @@ public final class Host {
     private final Resources resources;
     private final Watches watches;
     private final Writer writer;
-    private final Consumer<PeerMessage.Updates> committed;
+    private final OriginRuns originRuns;
+    private final OwnHistory history;
+    private final Predicate<PeerMessage.Updates> committed;
     final ExpiredKeys expired;
     public @Nullable Function<Bytes, Intent> intents;
 
@@ -72,7 +75,7 @@ public final class Host {
     private long version;
     private Instant rulesChanged = Instant.MIN;
 
-    /// @param committed delivers transactions of the group
+    /// @param committed delivers transactions of the group; see [#deliver]
     public Host(
             ReplicaId self,
             Settings settings,
@@ -86,7 +89,9 @@ public final class Host {
             Watches watches,
             Writer writer,
             ExpiredKeys expired,
-            Consumer<PeerMessage.Updates> committed) {
+            OriginRuns originRuns,
+            OwnHistory history,
+            Predicate<PeerMessage.Updates> committed) {
         this.self = self;
         this.settings = settings;
         this.peers = peers;
@@ -99,6 +104,8 @@ public final class Host {
         this.watches = watches;
         this.writer = writer;
         this.expired = expired;
+        this.originRuns = originRuns;
+        this.history = history;
         this.committed = committed;
     }
 
@@ -259,8 +266,20 @@ public final class Host {
     }
 
     /// Delivers the next transactions of the group, as far as there is room for them.
-    void deliver(List<Frame> frames) {
-        committed.accept(updates(frames));
+    ///
+    /// @return false if they depend on other events than this replica has under the same dots
+    boolean deliver(List<Frame> frames) {
+        return committed.test(updates(frames));
+    }
+
+    /// The mark of runs for the next transaction of a group.
+    int nextRuns(ReplicaId group, VectorClock after) {
+        return originRuns.nextRuns(group, after);
+    }
+
+    /// Whether a peer may have other events than this replica under the same dots.
+    boolean mayDifferFrom(ReplicaId peer) {
+        return !peer.equals(self) && history.withholdsFrom(peer);
     }
 
     /// Whether a member is this replica, or is connected and has reported recently.

@@ -295,7 +295,7 @@ final class Leader {
             return;
         }
         var again = host.now().plus(host.settings().limits().retryAfter());
-        if (quorum.majorityHas(entry.after())) {
+        if (quorum.majorityShares(entry.after())) {
             nextProposal = again;
             mayYield = false;
             host.emit(new Action.Propose(quorum.group, entry.bytes()));

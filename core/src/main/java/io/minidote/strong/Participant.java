@@ -55,6 +55,9 @@ public final class Participant {
 
     private long released;
 
+    /// The counter of the group behind which an entry depends on another history; -1 if none does.
+    private long refusedAt = -1;
+
     /// The open [Message.Turn] and [Message.Confirm] of each sender.
     private final Map<ReplicaId, Long> turns = new TreeMap<>();
 
@@ -255,8 +258,10 @@ public final class Participant {
             var entry = committed.firstEntry().getValue();
             if (entry.base() <= counter()
                     && counter() < entry.last()
-                    && host.delivered().covers(entry.after())) {
-                host.deliver(entry.frames());
+                    && counter() != refusedAt
+                    && host.delivered().covers(entry.after())
+                    && !host.deliver(entry.frames())) {
+                refusedAt = counter();
             }
             if (counter() < entry.last()) {
                 break;
@@ -308,6 +313,9 @@ public final class Participant {
         if (counter() < released) {
             return VectorClock.EMPTY.with(group, released);
         }
+        if (counter() == refusedAt) {
+            return VectorClock.EMPTY.with(group, refusedAt + 1);
+        }
         if (committed.isEmpty()) {
             return VectorClock.EMPTY;
         }
@@ -338,7 +346,9 @@ public final class Participant {
     private boolean takeTurn(ReplicaId from, long base) {
         if (base == counter()) {
             var draft = new EntryDraft(host, group, time.now());
-            own.runOn(draft);
+            if (!quorum.mayDifferFrom(from)) { // otherwise no voter might deliver the entry
+                own.runOn(draft);
+            }
             var offer = draft.isEmpty() ? Bytes.EMPTY : draft.end().bytes();
             quorum.routes.sendPersisted(from, new Message.Offer(offer));
         }

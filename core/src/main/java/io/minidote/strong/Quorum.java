@@ -52,14 +52,26 @@ final class Quorum {
         return count;
     }
 
-    /// A pending change may be committed or dropped, so both sets of voters need a majority.
     boolean majorityHas(VectorClock clock) {
-        return majorityHas(status.voters(), clock)
-                && (status.pendingVoters().isEmpty() || majorityHas(status.pendingVoters(), clock));
+        return isMajority(voter -> onDisk(voter).covers(clock));
     }
 
-    private boolean majorityHas(Set<ReplicaId> voters, VectorClock clock) {
-        return 2 * count(voters, voter -> onDisk(voter).covers(clock)) > voters.size();
+    /// The same without the voters whose clocks may count other events under these dots.
+    boolean majorityShares(VectorClock clock) {
+        return isMajority(voter -> onDisk(voter).covers(clock) && !mayDifferFrom(voter));
+    }
+
+    /// Whether this replica may be a copy in the eyes of a member, or has another history. A member
+    /// without a link can't compare, so the first relay stands for it.
+    boolean mayDifferFrom(ReplicaId member) {
+        return host.mayDifferFrom(routes.next(member));
+    }
+
+    /// A pending change may be committed or dropped, so both sets of voters need a majority.
+    private boolean isMajority(Predicate<ReplicaId> which) {
+        var pending = status.pendingVoters();
+        return 2 * count(status.voters(), which) > status.voters().size()
+                && (pending.isEmpty() || 2 * count(pending, which) > pending.size());
     }
 
     /// The committed and the pending voters.

@@ -18,11 +18,13 @@ import io.minidote.replica.StrongStatus;
 import io.minidote.server.data.BatchItem;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.ExpiredKeys;
+import io.minidote.server.data.OriginRuns;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.data.Resources;
 import io.minidote.server.data.WriteCopies;
 import io.minidote.server.data.Writer;
 import io.minidote.server.exchange.Exchange;
+import io.minidote.server.integrity.OwnHistory;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.Work;
@@ -47,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +93,7 @@ public final class StrongHandler implements Writer.StrongPath {
     private long refused;
     private long unknown;
 
-    /// @param committed delivers transactions of the group
+    /// @param committed delivers transactions of the group; see [Host#deliver]
     public StrongHandler(
             ReplicaId self,
             Settings settings,
@@ -106,7 +109,9 @@ public final class StrongHandler implements Writer.StrongPath {
             Watches watches,
             Writer writer,
             ExpiredKeys expired,
-            Consumer<PeerMessage.Updates> committed) {
+            OriginRuns originRuns,
+            OwnHistory history,
+            Predicate<PeerMessage.Updates> committed) {
         this.self = self;
         this.settings = settings;
         this.life = life;
@@ -121,8 +126,21 @@ public final class StrongHandler implements Writer.StrongPath {
         this.writer = writer;
         host =
                 new Host(
-                        self, settings, peers, time, knowledge, data, exchange, output, resources,
-                        watches, writer, expired, committed);
+                        self,
+                        settings,
+                        peers,
+                        time,
+                        knowledge,
+                        data,
+                        exchange,
+                        output,
+                        resources,
+                        watches,
+                        writer,
+                        expired,
+                        originRuns,
+                        history,
+                        committed);
         rules = new RuleChanges(life, peers, data, output, writer);
     }
 

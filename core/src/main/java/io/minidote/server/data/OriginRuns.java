@@ -68,7 +68,8 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
         return runs;
     }
 
-    /// A committed entry of strong keys can't be refused: no member could continue its group.
+    /// The first entry of a restarted group may lack stable events, and no member could continue
+    /// the group without it.
     @Override
     public VectorClock mustHaveSeen(ReplicaId origin) {
         return data.strong().origins().contains(origin)
@@ -79,8 +80,13 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
 
     @Override
     public int nextRuns(ReplicaId self) {
+        return nextRuns(self, data.delivered());
+    }
+
+    /// The [Tagged#runs] of the next transaction of any origin, if it has these dependencies.
+    public int nextRuns(ReplicaId origin, VectorClock after) {
         return Capability.NAMED_RUNS.isIn(data.level())
-                ? entered.upTo(self, data.delivered())
+                ? entered.upTo(origin, after)
                 : Tagged.UNNAMED_RUNS;
     }
 

@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Accepts the updates of other replicas frame by frame. [MergeHandler] accepts whole states.
 public final class RemoteApplier {
@@ -82,6 +83,9 @@ public final class RemoteApplier {
 
     /// The same for a first shortage, which a collection may end. It is no lack of memory yet.
     private final Map<ReplicaId, Dot> postponedFrames = new TreeMap<>();
+
+    /// The latest transaction of a group of strong keys that depends on another history.
+    private @Nullable Dot refusedEntry;
 
     public RemoteApplier(
             ReplicaId self,
@@ -207,6 +211,14 @@ public final class RemoteApplier {
             exchange.transit().arrivedInVain(from.name());
         }
         reportReceived(from, updates.origin(), updates.end(), fresh);
+    }
+
+    /// Takes the transactions of a committed entry of strong keys.
+    ///
+    /// @return false if they depend on another history
+    public boolean committed(PeerMessage.Updates entry) {
+        updates(self, entry);
+        return !entry.frames().getFirst().first().equals(refusedEntry);
     }
 
     private boolean takesFrames(ReplicaId from, ReplicaId origin) {
@@ -369,11 +381,7 @@ public final class RemoteApplier {
             }
             case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}
             case UNSEEN_STABLE -> histories.unseen(from, frame);
-            case OTHER_PAST -> {
-                // The mark does not tell whose history differs.
-                heldOrigins.otherPast(frame.first());
-                histories.compareAgain(from);
-            }
+            case OTHER_PAST -> refuseOtherPast(from, frame.first());
             case MALFORMED -> {
                 heldOrigins.malformed(frame.first().replica());
                 if (malformed++ == 0) {
@@ -382,6 +390,19 @@ public final class RemoteApplier {
             }
         }
         return receipt == Receipt.DELIVERED || receipt == Receipt.WAITING;
+    }
+
+    /// The mark does not tell whose history differs. A group is never retired, so a hold of it
+    /// would not end: its participant advises a restart instead.
+    private void refuseOtherPast(ReplicaId from, Dot update) {
+        if (data.strong().origins().contains(update.replica())) {
+            refusedEntry = update;
+        } else {
+            heldOrigins.otherPast(update);
+        }
+        if (!from.equals(self)) {
+            histories.compareAgain(from);
+        }
     }
 
     /// The frame is requested again.

@@ -83,8 +83,6 @@ public final class Model {
     }
 
     /// A replica is about to start, or has merged a state.
-    ///
-    /// @param heads the last frame of each origin in its data
     public void holds(ReplicaId at, StreamEnds ends) {
         var _ = commits.holds(at, ends);
     }
