@@ -30,22 +30,27 @@ record History(List<Update> updates) {
     }
 
     History of(Class<?> operation) {
-        return of(operation::isInstance);
+        return where(update -> operation.isInstance(update.operation()));
     }
 
     History where(Predicate<Update> condition) {
-        var some = new ArrayList<Update>();
-        for (var update : updates) {
+        ArrayList<Update> some = null;
+        for (var i = 0; i < updates.size(); i++) {
+            var update = updates.get(i);
             if (condition.test(update)) {
+                if (some == null) {
+                    some = new ArrayList<>(updates.size() - i);
+                }
                 some.add(update);
             }
         }
-        return new History(some);
+        return some == null ? EMPTY : new History(some);
     }
 
     /// Whether one of its updates has seen this one.
     boolean saw(Update update) {
-        for (var later : updates.reversed()) {
+        for (var i = updates.size() - 1; i >= 0; i--) {
+            var later = updates.get(i);
             if (later.commit().number < update.commit().number) {
                 return false;
             } else if (later.saw(update)) {
@@ -62,7 +67,7 @@ record History(List<Update> updates) {
 
     /// The updates that no later one has seen.
     History latest() {
-        return unseenBy(this);
+        return updates.size() < 2 ? this : unseenBy(this);
     }
 
     Optional<Update> newest() {

@@ -295,22 +295,22 @@ public final class Model {
         var added = (BitSet) covered.clone();
         added.andNot(Objects.requireNonNullElseGet(compared.put(at, covered), BitSet::new));
         var changed = new LinkedHashSet<Place>();
-        added.stream().forEach(number -> commits.get(number).keys().forEach(changed::add));
+        for (var number = added.nextSetBit(0); number >= 0; number = added.nextSetBit(number + 1)) {
+            commits.get(number).changes.forEach(change -> changed.add(change.place().key()));
+        }
         return compare(at, view, covered, changed);
     }
 
     private int compare(ReplicaId at, View view, BitSet covered, Collection<Place> some) {
         removals.judgeView(at, covered);
         var scope = HeldScope.of(view.objects().get(HeldScope.KEY));
-        some.stream()
-                .filter(key -> scope.reads(key.location.bucket(), key.location.key()))
-                .forEach(
-                        new Comparison(
-                                        at,
-                                        view,
-                                        new Reader(covered, view.time().millis()),
-                                        removals)
-                                ::of);
+        var comparison =
+                new Comparison(at, view, new Reader(covered, view.time().millis()), removals);
+        for (var key : some) {
+            if (scope.reads(key.location.bucket(), key.location.key())) {
+                comparison.of(key);
+            }
+        }
         return some.size();
     }
 }
