@@ -135,6 +135,15 @@ public sealed interface PeerMessage {
     /// Requests [Slice]s up to a clock at once: a client of the sender waits for it.
     record AskForSlice(VectorClock clock) implements PeerMessage {}
 
+    /// A message by which a full hub learns whether the updates of a scoped edge free memory.
+    sealed interface OfWeight extends PeerMessage {}
+
+    /// Requests a [Weight].
+    record AskForWeight() implements OfWeight {}
+
+    /// The weight of the sender's writable keys, as objects, at about this clock.
+    record Weight(VectorClock clock, long bytes) implements OfWeight {}
+
     /// The report of the updates that the sender has on disk. It acknowledges them, and shows what
     /// the sender lacks.
     ///

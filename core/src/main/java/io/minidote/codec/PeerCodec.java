@@ -87,6 +87,8 @@ public final class PeerCodec {
     private static final int ASK_TO_JOIN_AS_EDGE = 121;
     private static final int SLICE = 140;
     private static final int ASK_FOR_SLICE = 141;
+    private static final int ASK_FOR_WEIGHT = 142;
+    private static final int WEIGHT = 143;
     private static final int EDGE_RESOURCES = 254;
 
     /// A probe is written as a pull of the events of an invented origin with this name, and its
@@ -344,6 +346,12 @@ public final class PeerCodec {
                 out.writeTime(time);
                 out.writeBytes(content);
             }
+            case PeerMessage.AskForWeight() -> out.writeByte(ASK_FOR_WEIGHT);
+            case PeerMessage.Weight(var clock, var bytes) -> {
+                out.writeByte(WEIGHT);
+                out.writeClock(clock);
+                out.writeVarint(bytes);
+            }
             case PeerMessage.AskForSlice(var clock) -> {
                 out.writeByte(ASK_FOR_SLICE);
                 out.writeClock(clock);
@@ -476,6 +484,10 @@ public final class PeerCodec {
                                     in.readTime(),
                                     in.readBytes());
                     case ASK_FOR_SLICE -> new PeerMessage.AskForSlice(in.readClock());
+                    case ASK_FOR_WEIGHT -> new PeerMessage.AskForWeight();
+                    case WEIGHT ->
+                            new PeerMessage.Weight(
+                                    in.readClock(), in.readVarint(Long.MAX_VALUE, "a size"));
                     case TAKEN -> new PeerMessage.Taken(in.readClock());
                     case RUNS_AND_FLOOR ->
                             new PeerMessage.RunsKnown(

@@ -1,5 +1,6 @@
 package io.minidote.server;
 
+import io.minidote.broadcast.EdgeMessages;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -117,6 +118,9 @@ final class MessageRouter {
             }
             return;
         }
+        if (peers.servesEdges() && isBeyondRole(from, envelope.message())) {
+            return;
+        }
         if (envelope.message() instanceof PeerMessage.Compare(var message)) {
             // It does not count as a sign of life, so comparisons have no effect on replication.
             exchange.slices().asked(from, data.published().clock());
@@ -143,6 +147,11 @@ final class MessageRouter {
             receive(from, envelope.message());
             failover.received(from, envelope.message());
         }
+    }
+
+    private boolean isBeyondRole(ReplicaId from, PeerMessage message) {
+        return peers.isOrWasEdge(from)
+                && !EdgeMessages.passes(message, data.membership().isScoped(from));
     }
 
     private void greeted(Greeted greeting) {
@@ -176,6 +185,7 @@ final class MessageRouter {
             case PeerMessage.Brief brief -> remoteApplier.brief(from, brief);
             case PeerMessage.Slice slice -> remoteApplier.slice(from, slice);
             case PeerMessage.AskForSlice(var clock) -> exchange.slices().asked(from, clock);
+            case PeerMessage.OfWeight weight -> remoteApplier.overdraft.received(from, weight);
             case PeerMessage.Delivered report -> {
                 peerReports.received(from, report, Optional.empty());
                 acknowledgements.answerReady();

@@ -363,6 +363,7 @@ public final class Replica {
                         self,
                         settings,
                         life,
+                        peers,
                         time,
                         data,
                         exchange,

@@ -330,6 +330,7 @@ final class Steps {
                 && writer.roomQueue.isEmpty()
                 && data.isIdle()
                 && !remoteApplier.hasDeliverable()
+                && remoteApplier.overdraft.isIdle()
                 && rightsDemand.isEmpty()
                 && rightsHandler.isIdle(soon)
                 && exchange.isIdle()

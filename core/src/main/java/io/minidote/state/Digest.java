@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /// A checksum of each bucket. Replicas with equal clocks have equal checksums, if both have dropped
 /// metadata up to the same stable clock.
@@ -34,12 +35,21 @@ public final class Digest {
 
     /// @param stable the join of the stable clocks of the compared replicas
     public static SortedMap<Bytes, String> of(View view, VectorClock stable) {
+        return of(view, stable, (_, _) -> true);
+    }
+
+    /// The same for some keys, by their buckets and names.
+    public static SortedMap<Bytes, String> of(
+            View view, VectorClock stable, BiPredicate<Bytes, Bytes> keys) {
         var digests = new TreeMap<Bytes, String>();
         var folds = Folds.of(view.objects().get(Folds.KEY));
         for (var bucket : view.objects().buckets()) {
             var sum = new Hasher(view.clock(), stable, folds, () -> {});
             var replaced = new Hasher(view.clock(), view.clock(), folds, () -> {});
             for (var each : view.objects().keys(bucket).entries()) {
+                if (!keys.test(bucket, each.getKey())) {
+                    continue;
+                }
                 var slot = each.getValue();
                 var isReplaced = slot.get(Replacements.TYPE).stabilize(stable).value();
                 var hasher = isReplaced ? replaced : sum;

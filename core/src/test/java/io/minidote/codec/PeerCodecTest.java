@@ -180,6 +180,19 @@ class PeerCodecTest {
         assertThat(SliceCodec.read(encoded, since)).isEqualTo(new Decoded.Value<>(content));
     }
 
+    @Test
+    void goldenWeights() {
+        Map.of(
+                        new PeerMessage.AskForWeight(), "8e",
+                        new PeerMessage.Weight(VectorClock.EMPTY, 300), "8f00ac02")
+                .forEach((message, end) -> {
+                    var envelope = new Envelope(A, 0xC1, message);
+                    var bytes = PeerCodec.write(envelope);
+                    assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith(end);
+                    assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+                });
+    }
+
     private static void assertSameBytes(PeerMessage message, PeerMessage earlier) {
         var bytes = PeerCodec.write(new Envelope(A, 1, earlier));
         assertThat(PeerCodec.write(new Envelope(A, 1, message))).isEqualTo(bytes);

@@ -249,6 +249,18 @@ class GrantsTest extends EdgeScenario {
         assertThat(status(a).stable().covers(clock)).isFalse();
     }
 
+    @Test
+    void hubAnswersNoMessageOfHubsFromAnEdge() {
+        var pause = new PeerMessage.AskToPause(1);
+        for (var sender : List.of(shop(), x, b)) {
+            a.wanted.clear();
+
+            a.step(new Input.Received(new Envelope(sender.id, members(a).cluster(), pause)));
+
+            assertThat(a.wanted.toString().contains("MayPause")).isEqualTo(sender == b);
+        }
+    }
+
     /// Each byte of a message with an own write takes the values that lead to a foreign key or
     /// bucket, and some others. The sender's name stays, because the link checks it.
     @Test

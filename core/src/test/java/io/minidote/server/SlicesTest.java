@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -362,7 +363,9 @@ class SlicesTest extends TransferScenario {
     void replacedTillJoinsAfterItsNeighbourHasHandedInItsSales(String hub) {
         var neighbour = neighbourOfADeadTill();
         var replaced = replacedTill();
-        pass(40_000);
+        pass(200_000);
+        assertThat(status(replaced).toString())
+                .contains("s2 may have writes of s1", "let s2 call a hub", "forget --force s1");
         links.connect("s2", hub);
         pass(35_000);
 
@@ -373,10 +376,14 @@ class SlicesTest extends TransferScenario {
     }
 
     @Test
-    void replacedTillJoinsAlthoughItsNeighbourStaysAway() {
+    void replacedTillJoinsWhenTheOperatorGivesUpTheSales() {
         neighbourOfADeadTill();
         var replaced = replacedTill();
-        pass(100_000);
+        pass(20_000);
+        assertThat(replaced.replica.serves()).isFalse();
+
+        assertThat(a.forgetByForce("s1")).isInstanceOf(Response.Forgotten.class);
+        pass(10_000);
 
         assertThat(replaced.replica.serves()).isTrue();
     }
@@ -506,6 +513,42 @@ class SlicesTest extends TransferScenario {
     }
 
     /// A hub takes no state from a scoped edge, so it can't skip the peak of the edge's data.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20_000})
+    void fullHubsCatchUpWithAnEdgeThatHasRemovedItsData(int foreignKeys) {
+        var x = shop();
+        for (var i = 0; i < foreignKeys; i += 500) {
+            a.update(
+                    IntStream.range(i, Math.min(i + 500, foreignKeys))
+                            .mapToObj(key -> count("foreign" + key, 1))
+                            .toArray(Change<?, ?, ?>[]::new));
+        }
+        pass(30_000);
+        var limit = new MemoryLimit(a.view.objects().weight() + 1_000, 1_000);
+        for (var hub : List.of(a, b)) {
+            cluster.memory.put(hub.id.name(), limit);
+            links.restart(hub);
+        }
+        links.connect("x", "a");
+        var names = List.of("shop:1", "shop:2", "shop:3");
+        for (var name : names) {
+            x.update(assign(BUCKET, name, "v".repeat(4_000)));
+            pass(100);
+        }
+        x.update(count("shop:sales", 1));
+        pass(20_000);
+        assertThat(a.view.objects().weight()).isLessThan(limit.max() + 6_000);
+
+        names.forEach(name -> x.update(assign(BUCKET, name, "")));
+        pass(30_000);
+
+        assertThat(List.of(a, b))
+                .allSatisfy(hub -> {
+                    assertThat(hub.value(counter("shop:sales"))).isEqualTo(1L);
+                    assertThat(limit.fits(hub.view.objects().weight())).isTrue();
+                });
+    }
+
     @Test
     void fullHubCatchesUpWithAnEdgeAfterItsOwnDataIsRemoved() {
         var x = shop();

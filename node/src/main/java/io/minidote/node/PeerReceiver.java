@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
+import io.minidote.broadcast.EdgeMessages;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Role;
@@ -218,7 +219,8 @@ final class PeerReceiver implements Link.Receiver {
             case PeerMessage.Near _, PeerMessage.Consensus _ -> true;
             // A report may stand for a greeting in the role that the members know.
             case PeerMessage.Report _ -> !node.view().membership().isOrWasEdge(envelope.from());
-            default -> false;
+            case PeerMessage other ->
+                    !node.configuration.isEdge() && !EdgeMessages.passes(other, false);
         };
     }
 

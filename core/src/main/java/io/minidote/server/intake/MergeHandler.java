@@ -163,6 +163,7 @@ public final class MergeHandler {
 
     /// Fetches a state if frames have no memory: later ones may remove the data that they add.
     public void tick() {
+        remoteApplier.overdraft.tick(remoteApplier.isFull());
         if (!tooLarge.isEmpty()) {
             reviewTooLarge();
         }

@@ -25,6 +25,7 @@ import io.minidote.server.life.LifeState;
 import io.minidote.server.life.UpdateFailed;
 import io.minidote.server.life.Work;
 import io.minidote.server.members.Admissions;
+import io.minidote.server.peers.Presence;
 import io.minidote.server.reports.PeerReports;
 import io.minidote.server.time.Times;
 import io.minidote.strong.StrongHandler;
@@ -63,6 +64,7 @@ public final class RemoteApplier {
     private final BriefFrames briefs;
     private final SliceApplier slices;
     private final EdgeGate gate;
+    public final Overdraft overdraft;
 
     /// Number of frames beyond `limit.transaction`. Frames behind a lost message, or without room
     /// for the moment, are normal after a cut or a restart, and don't count.
@@ -91,6 +93,7 @@ public final class RemoteApplier {
             ReplicaId self,
             Settings settings,
             LifeState life,
+            Presence peers,
             Times time,
             Contents data,
             Exchange exchange,
@@ -125,6 +128,7 @@ public final class RemoteApplier {
         this.admissions = admissions;
         this.peerReports = peerReports;
         gate = new EdgeGate(self, data, inbox, heldOrigins, output);
+        overdraft = new Overdraft(settings.eviction(), peers, time, data, exchange, output);
         inbox.checkTwice(gate::passes);
         slices =
                 new SliceApplier(
@@ -158,7 +162,12 @@ public final class RemoteApplier {
 
     /// Whether updates of peers wait for memory here.
     boolean lacksMemory() {
-        return !refusedFrames().isEmpty() || memoryFull && !evictor.admitsPeers();
+        return !refusedFrames().isEmpty() || isFull();
+    }
+
+    /// Whether the data has filled `memory.reserve`, and a frame has met that limit.
+    boolean isFull() {
+        return memoryFull && !evictor.admitsPeers();
     }
 
     /// Whether neighbours can rely on this replica as an entry.
@@ -358,7 +367,7 @@ public final class RemoteApplier {
         if (frame.first().replica().equals(self)) {
             return false;
         }
-        if (!hasMemory()) {
+        if (!hasMemory() && !overdraft.admits(frame)) {
             droppedForMemory++;
             return false;
         }

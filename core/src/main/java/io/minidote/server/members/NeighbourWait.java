@@ -12,20 +12,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Lets the neighbours of a dead scoped edge hand in its writes before a hub replaces or forgets
-/// it. The cut does not wait for them, so later these writes would be lost.
+/// it. The cut does not wait for them, so later these writes would be lost. Only an operator gives
+/// them up.
 final class NeighbourWait {
-
-    /// The greetings for which a successor waits while no write arrives. An edge whose line has
-    /// returned calls within that time.
-    private static final int PATIENCE = 90;
 
     /// The greetings in which a neighbour at another hub begins to hand in writes.
     private static final int DETOUR = 15;
 
     /// @param events the number of delivered events of the dead edge
-    /// @param since the first request to join at that number
-    /// @param missed the latest time at which a neighbour was awaited
-    private record Wait(long events, Instant since, Instant missed) {}
+    /// @param missed the latest time at which that number has changed, or a neighbour was awaited
+    private record Wait(long events, Instant missed) {}
 
     private final Presence peers;
     private final Times time;
@@ -65,30 +61,24 @@ final class NeighbourWait {
         var events = data.delivered().get(dead);
         var awaited = awaited(dead);
         var wait = waits.get(dead);
-        if (wait == null || wait.events() != events) {
-            wait = new Wait(events, now, now);
-        } else if (awaited.isPresent()) {
-            wait = new Wait(events, wait.since(), now);
-        }
-        waits.put(dead, wait);
-        if (!now.isBefore(wait.since().plus(time.greetings(PATIENCE)))) {
-            return Optional.empty();
+        if (wait == null || wait.events() != events || awaited.isPresent()) {
+            wait = new Wait(events, now);
+            waits.put(dead, wait);
         }
         if (awaited.isEmpty() && now.isBefore(wait.missed().plus(time.greetings(DETOUR)))) {
             awaited = neighbours(dead).stream().filter(it -> !peers.reaches(it)).findFirst();
         }
         return awaited.map(neighbour ->
-                "%s: the hub waits up to %d s for them, and then admits this node"
-                        .formatted(mayHave(neighbour, dead), time.greetings(PATIENCE).toSeconds()));
+                "%s: let %s call a hub, or run minidote forget --force %s at a hub and lose them"
+                        .formatted(mayHave(neighbour, dead), neighbour.name(), dead.name()));
     }
 
     /// A neighbour that is at no hub, or that reports more events of the dead edge than are here.
     private Optional<ReplicaId> awaited(ReplicaId dead) {
         return neighbours(dead).stream()
                 .filter(it ->
-                        peers.reaches(it)
-                                ? knowledge.reported(it).get(dead) > data.delivered().get(dead)
-                                : !peers.isAlive(it))
+                        knowledge.reported(it).get(dead) > data.delivered().get(dead)
+                                || !peers.reaches(it) && !peers.isAlive(it))
                 .findFirst();
     }
 

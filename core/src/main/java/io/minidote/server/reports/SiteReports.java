@@ -328,7 +328,9 @@ final class SiteReports {
     /// Tells a peer that may lack all data where it finds a near donor.
     void tellSites(String name) {
         var sites = data.upgrade().sites().byMember();
-        if (!sites.isEmpty() && peers.replicaOf(name).filter(peers::isComplete).isEmpty()) {
+        if (!sites.isEmpty()
+                && data.scope().isAll()
+                && peers.replicaOf(name).filter(peers::isComplete).isEmpty()) {
             var remaining = new TreeMap<>(sites);
             remaining.keySet().retainAll(data.membership().hubs());
             output.send(name, new PeerMessage.Sites(remaining));
