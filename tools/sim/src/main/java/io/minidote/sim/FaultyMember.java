@@ -155,10 +155,10 @@ final class FaultyMember {
 
     /// Replaces the marked text in all frames for some nodes.
     private void tamper(List<SimulatedNode> receivers, String text) {
-        network.tamper((to, message) ->
+        network.tamper((to, sent) ->
                 !receivers.contains(to)
-                        ? message
-                        : switch (message) {
+                        ? sent.message()
+                        : switch (sent.message()) {
                             case PeerMessage.Updates(
                                             var origin,
                                             var frames,
@@ -169,7 +169,7 @@ final class FaultyMember {
                                             origin, replaced(frames, text), end, isForwarded, run);
                             case PeerMessage.Brief(var origin, var frames, var run) ->
                                     new PeerMessage.Brief(origin, replaced(frames, text), run);
-                            default -> message;
+                            default -> sent.message();
                         });
     }
 

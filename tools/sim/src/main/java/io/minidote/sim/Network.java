@@ -61,7 +61,8 @@ final class Network {
     /// By node, the time of its latest message on a link that was not cut.
     private final Map<String, Long> lastSent = new LinkedHashMap<>();
 
-    private BiFunction<SimulatedNode, PeerMessage, PeerMessage> tampering = (_, message) -> message;
+    private BiFunction<SimulatedNode, Envelope, PeerMessage> tampering =
+            (_, sent) -> sent.message();
     private Predicate<Envelope> isWithheld = _ -> false;
     private Optional<SlowLinks> slowLinks = Optional.empty();
     private double loss;
@@ -193,7 +194,11 @@ final class Network {
             return;
         }
         lastSent.put(from, run.agenda.micros());
-        var message = tampering.apply(node(to), run.sites.pass(to, envelope));
+        var message =
+                tampering.apply(
+                        node(to),
+                        new Envelope(
+                                envelope.from(), envelope.cluster(), run.sites.pass(to, envelope)));
         var packet = packet(new Envelope(envelope.from(), envelope.cluster(), message));
         if (slowLinks.isPresent()) {
             slowLinks
@@ -392,7 +397,7 @@ final class Network {
     // ---- faults ------------------------------------------------------------------------------
 
     /// Changes messages, by their receivers, before they are sealed.
-    void tamper(BiFunction<SimulatedNode, PeerMessage, PeerMessage> change) {
+    void tamper(BiFunction<SimulatedNode, Envelope, PeerMessage> change) {
         tampering = change;
     }
 

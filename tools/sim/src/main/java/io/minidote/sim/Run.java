@@ -56,7 +56,7 @@ final class Run {
     }
 
     void tell(Event event) {
-        if (roles.scopes.isEmpty()) {
+        if (roles.scopes.isEmpty() || hasFaultyMember) {
             tellCheckers(event);
         } else {
             wholeEvents.pass(event, this::tellCheckers);
@@ -70,7 +70,7 @@ final class Run {
             groups.measured(measured.at(), measured.status().strong());
             sites.measured(measured.status());
         }
-        hasFaultyMember |= event instanceof Event.TurnedFaulty;
+        hasFaultyMember |= event instanceof Event.TurnedFaulty || event instanceof Event.BeganToLie;
         hasFork |= event instanceof Event.Cloned;
         for (var checker : checkers) {
             if (hasFork

@@ -13,6 +13,7 @@ import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.edge.CostFollowsScope;
+import io.minidote.sim.edge.LiarIsConfined;
 import io.minidote.sim.edge.NoHonestExpelled;
 import io.minidote.sim.edge.NothingLeaks;
 import io.minidote.sim.edge.ScopeIsHistory;
@@ -358,6 +359,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
             if (kind == Kind.ONLY_EDGES) {
                 checkers.add(new CostFollowsScope());
             }
+            if (hasLiar()) {
+                checkers.add(new LiarIsConfined());
+            }
         }
         return checkers;
     }
@@ -371,6 +375,11 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     boolean hasScopes() {
         return isIn(seed, SCOPES_FROM) && has(Feature.EDGES);
+    }
+
+    /// Whether the run ends with an edge that alters its messages.
+    boolean hasLiar() {
+        return hasScopes() && seed % 20 == 10;
     }
 
     boolean hasLargeKeys() {

@@ -7,6 +7,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.DiskFaults;
+import io.minidote.sim.edge.Liar;
 import io.minidote.sim.edge.ShopClient;
 import io.minidote.sim.options.Feature;
 import io.minidote.sim.options.SimulationOptions;
@@ -305,7 +306,9 @@ public final class Simulation {
         if (run.is(Setup.Kind.ONLY_EDGES) && run.setup.hasScopes()) {
             writeForeignKeys();
         }
-        if (run.has(Feature.EDGES)
+        if (run.setup.hasLiar() && isQuiet) {
+            letAnEdgeLie();
+        } else if (run.has(Feature.EDGES)
                 && !run.has(Feature.SLOW_LINKS)
                 && !run.has(Feature.FORKS)
                 && isQuiet) {
@@ -402,6 +405,40 @@ public final class Simulation {
             pace.runFor(greeting / 2);
         }
         run.tell(new Event.ForeignWritesEnded(2 * IDLE_FOR));
+    }
+
+    /// The first edge alters its messages while all write. Then a hub expels its site.
+    private void letAnEdgeLie() {
+        var edge = nodes.stream().filter(SimulatedNode::isEdge).findFirst().orElseThrow();
+        var site =
+                nodes.stream()
+                        .filter(it -> it == edge || run.roles.areLinked(it.name(), edge.name()))
+                        .toList();
+        var others = nodes.stream().filter(it -> !site.contains(it)).toList();
+        var names = site.stream().map(SimulatedNode::name).toList();
+        run.tell(new Event.BeganToLie(edge.self(), run.roles.scopes.of(edge.name()), names));
+        var liar = new Liar(edge.self(), Feature.EDGES.chance(-options.seed()));
+        network.tamper(
+                (to, sent) -> to.isEdge() ? sent.message() : liar.alter(sent, to.published()));
+        var greeting = SmallSettings.GREETING.toNanos() / 1_000;
+        for (var i = 0; i < 10 * IDLE_FOR; i++) {
+            shopClient.writeAnywhere();
+            pace.runFor(greeting / 10);
+        }
+        for (var name : names) {
+            nodes.ask(
+                    nodes.hubs().getFirst().name(),
+                    Event.Kind.FORGET,
+                    (id, _) -> new Input.Expel(id, name, false));
+        }
+        pace.runFor(SETTLED_AFTER * greeting);
+        shopClient.writeForeign();
+        pace.runFor(2 * IDLE_FOR * greeting);
+        run.tell(
+                new Event.Expelled(
+                        others.stream()
+                                .map(it -> new Event.Outcome(it.self(), it.published()))
+                                .toList()));
     }
 
     /// Stops an edge and those of the other sites for good, and lets a hub forget the first.

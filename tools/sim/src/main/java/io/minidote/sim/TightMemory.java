@@ -8,6 +8,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.Shops;
 import io.minidote.sim.options.Feature;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.tally.Count;
@@ -91,11 +92,14 @@ final class TightMemory {
                         .toList();
         var views = new ArrayList<View>();
         for (var node : byProgress) {
-            if (views.stream().noneMatch(view -> view.clock().covers(node.published().clock()))) {
+            var clock = node.published().clock();
+            var covering = views.stream().filter(view -> view.clock().covers(clock)).toList();
+            if (covering.isEmpty()) {
                 views.add(node.published());
-                if (isDone()) {
-                    deleteBallast(node);
-                }
+            }
+            // A scoped edge has no ballast.
+            if (isDone() && covering.stream().allMatch(Shops::isScoped)) {
+                deleteBallast(node);
             }
         }
         if (views.size() == 1 || ++waited == PATIENCE) {
@@ -105,7 +109,7 @@ final class TightMemory {
     }
 
     private void fit(SimulatedNode node, List<View> views) {
-        var weight = mergedWeight(views, node.layout());
+        var weight = mergedWeight(views, node.layout()) + foreignWeight(views, node);
         var needed = weight + weight / DIFFERENCE + (node.hasNothingAside() ? 0 : GROWTH);
         var limit = node.memory();
         if (!limit.fits(needed)) {
@@ -133,6 +137,25 @@ final class TightMemory {
             weight += objects.build().weight() + view.answers().weight();
         }
         return weight;
+    }
+
+    /// The data of a node that the views lack, because they are those of scoped edges.
+    private static long foreignWeight(List<View> views, SimulatedNode node) {
+        if (!views.stream().allMatch(Shops::isScoped)) {
+            return 0;
+        }
+        var scopes = views.stream().map(Shops::scope).toList();
+        var own = node.published();
+        var objects = Objects.in(node.layout());
+        for (var bucket : own.objects().buckets()) {
+            for (var entry : own.objects().entries(bucket)) {
+                if (!isBallast(entry)
+                        && scopes.stream().noneMatch(it -> it.reads(bucket, entry.key().key()))) {
+                    put(objects, entry);
+                }
+            }
+        }
+        return objects.build().weight() + (Shops.isScoped(own) ? 0 : own.answers().weight());
     }
 
     private static boolean isBallast(Objects.Entry<?, ?, ?> entry) {

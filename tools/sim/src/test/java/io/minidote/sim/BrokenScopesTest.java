@@ -142,6 +142,46 @@ class BrokenScopesTest {
                 updates.origin(), frames, updates.end(), false, updates.run());
     }
 
+    /// The hubs take the frames of edges as if another hub had passed them on.
+    @Test
+    void openGateIsNoticed() {
+        checker("liar is confined")
+                .in(seed -> SimulationOptions.of(Setup.SCOPES_FROM + 10 + 20 * seed))
+                .from(1)
+                .notices((self, settings, saved) ->
+                        new Broken(Subject.real(self, settings, saved)) {
+                            private View view = View.EMPTY;
+
+                            @Override
+                            public List<Action> step(List<Input> inputs) {
+                                var actions =
+                                        super.step(inputs.stream().map(this::fromHub).toList());
+                                for (var action : actions) {
+                                    view = action instanceof Action.Publish(var next) ? next : view;
+                                }
+                                return actions;
+                            }
+
+                            private Input fromHub(Input input) {
+                                var members = view.membership();
+                                return input instanceof Input.Received(var sent)
+                                                && sent.message() instanceof PeerMessage.Updates
+                                                && members.isEdge(sent.from())
+                                        ? members.hubs().stream()
+                                                .filter(hub -> !hub.equals(self))
+                                                .<Input>map(hub ->
+                                                        new Input.Received(
+                                                                new Envelope(
+                                                                        hub,
+                                                                        sent.cluster(),
+                                                                        sent.message())))
+                                                .findFirst()
+                                                .orElse(input)
+                                        : input;
+                            }
+                        });
+    }
+
     @Test
     void skipForEachForeignWriteIsNoticed() {
         search("cost follows scope")

@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,10 +24,7 @@ class SimulationTest {
     @Test
     @Tag("slow")
     void allPromisesHoldOverManySeeds() {
-        var runs = new ArrayList<SimulationOptions>();
-        remembered().stream()
-                .filter(it -> it.stillBreaks().isEmpty())
-                .forEach(it -> runs.add(it.options()));
+        var runs = new ArrayList<>(remembered());
         for (var seed = 1_000L; seed < 1_000 + SEEDS; seed++) {
             var replicas = seed % 8 == 0 ? 5 : seed % 4 == 0 ? 4 : 3;
             runs.add(new SimulationOptions(seed, replicas, 1_600 * replicas));
@@ -90,32 +85,6 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
-    void knownFaultsStillShow() {
-        for (var seed : remembered()) {
-            seed.stillBreaks()
-                    .ifPresent(promise ->
-                            assertThat(
-                                            Simulation.run(seed.options())
-                                                    .failure()
-                                                    .map(SimulationResult.Failure::promise))
-                                    .as(
-                                            "%s: if the fault is fixed, remove its mark in seeds.txt; otherwise find another seed",
-                                            seed.options().command())
-                                    .contains(promise));
-        }
-    }
-
-    @Test
-    void aLineMayMarkAKnownFault() {
-        assertThat(Remembered.of("7 3 500 STILL BREAKS P5 deliver: an edge waits"))
-                .isEqualTo(
-                        new Remembered(
-                                new SimulationOptions(7, 3, 500), Optional.of("P5 deliver")));
-        assertThat(Remembered.of("7 3 500 an edge waited").stillBreaks()).isEmpty();
-    }
-
-    @Test
     void aReplicaAloneKeepsItsPromises() {
         for (var seed = 0L; seed < 10; seed++) {
             var result = Simulation.run(new SimulationOptions(seed, 1, 1_000));
@@ -153,34 +122,24 @@ class SimulationTest {
         }
     }
 
-    private static List<Remembered> remembered() {
+    private static List<SimulationOptions> remembered() {
         try (var in =
                 Objects.requireNonNull(
                         SimulationTest.class.getResourceAsStream("seeds.txt"), "seeds.txt")) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
-                    .map(Remembered::of)
+                    .map(SimulationTest::options)
                     .toList();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }
 
-    /// A line of `seeds.txt`: a seed, its replicas, its steps, and what it has found.
-    ///
-    /// @param stillBreaks the promise, if the fault is not fixed yet
-    private record Remembered(SimulationOptions options, Optional<String> stillBreaks) {
-        private static final Pattern KNOWN = Pattern.compile("STILL BREAKS ([^:]+):");
-
-        static Remembered of(String line) {
-            var words = line.split(" +", 4);
-            return new Remembered(
-                    new SimulationOptions(
-                            Long.parseLong(words[0]),
-                            Integer.parseInt(words[1]),
-                            Integer.parseInt(words[2])),
-                    KNOWN.matcher(line).results().map(found -> found.group(1)).findFirst());
-        }
+    /// @param line a seed, its replicas, its steps, and what it has found
+    private static SimulationOptions options(String line) {
+        var words = line.split(" +", 4);
+        return new SimulationOptions(
+                Long.parseLong(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]));
     }
 }

@@ -171,6 +171,11 @@ public sealed interface Event {
     /// A message leaves for such an edge, with or without a connection.
     record SentToScoped(String edge, Envelope envelope) implements Event {}
 
+    /// A scoped edge alters its messages from now on.
+    ///
+    /// @param site the names of that edge and its neighbours
+    record BeganToLie(ReplicaId edge, EdgeScope scope, List<String> site) implements Event {}
+
     /// The cluster is quiet, except that the hubs write keys outside all scopes.
     record OnlyForeignWrites() implements Event {}
 

@@ -2,6 +2,7 @@ package io.minidote.sim.checker;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,9 @@ final class P12Intact extends Checker {
     /// What stands in the logs, by first dot: one dot has one payload.
     private final Map<Dot, Frame> logged = new HashMap<>();
 
+    /// The same for filtered frames, which each scoped edge makes itself.
+    private final Map<ReplicaId, Map<Dot, Frame>> filtered = new HashMap<>();
+
     /// The fingerprints of all snapshots that were ever written.
     private final Set<Long> saved = new HashSet<>();
 
@@ -33,11 +37,10 @@ final class P12Intact extends Checker {
         switch (event) {
             case Event.Received(var at, var envelope, var altered) ->
                     check(!altered, "%s was given %s, which is not what was sent", at, envelope);
-            // Each scoped edge makes its own filtered frames.
-            case Event.Persisted(_, var frame) when !FrameCodec.isFiltered(frame) ->
-                    logged.put(frame.first(), frame);
-            case Event.Replayed(var at, var frame) when !FrameCodec.isFiltered(frame) -> {
-                var known = logged.getOrDefault(frame.first(), frame);
+            case Event.Persisted(var at, var frame) ->
+                    loggedLike(at, frame).put(frame.first(), frame);
+            case Event.Replayed(var at, var frame) -> {
+                var known = loggedLike(at, frame).getOrDefault(frame.first(), frame);
                 check(
                         known.equals(frame),
                         "%s starts from %s in its log, which has %s",
@@ -64,5 +67,11 @@ final class P12Intact extends Checker {
                             path);
             default -> {}
         }
+    }
+
+    private Map<Dot, Frame> loggedLike(ReplicaId at, Frame frame) {
+        return FrameCodec.isFiltered(frame)
+                ? filtered.computeIfAbsent(at, _ -> new HashMap<>())
+                : logged;
     }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /// Replicas with equal clocks hold equal states, once both have forgotten up to the join of what
-/// they call stable.
+/// they call stable. With a scoped edge, that holds for the keys that both have.
 ///
 /// Looked at: whenever a replica was inspected, the latest views of the others with the same clock,
 /// and all replicas after the faults and in the end.
@@ -23,8 +23,16 @@ final class P4Converge extends Checker {
 
     /// A view, and its digests after it has forgotten up to a clock.
     private record Sample(View view, Map<VectorClock, SortedMap<Bytes, String>> digests) {
-        SortedMap<Bytes, String> digest(VectorClock stable) {
-            return digests.computeIfAbsent(stable, _ -> Digest.of(view, stable));
+        SortedMap<Bytes, String> digest(VectorClock stable, View other) {
+            if (!Shops.isScoped(view) && !Shops.isScoped(other)) {
+                return digests.computeIfAbsent(stable, _ -> Digest.of(view, stable));
+            }
+            var mine = Shops.scope(view);
+            var theirs = Shops.scope(other);
+            return Digest.of(
+                    view,
+                    stable,
+                    (bucket, key) -> mine.reads(bucket, key) && theirs.reads(bucket, key));
         }
     }
 
@@ -48,9 +56,6 @@ final class P4Converge extends Checker {
     }
 
     private void compare(ReplicaId at, View view) {
-        if (Shops.isScoped(view)) {
-            return; // see ScopeIsHistory
-        }
         var sample = new Sample(view, new HashMap<>());
         samples.forEach((other, earlier) -> {
             if (!other.equals(at)) {
@@ -71,8 +76,8 @@ final class P4Converge extends Checker {
     private void compare(ReplicaId at, Sample sample, ReplicaId other, Sample earlier) {
         var view = sample.view();
         var stable = view.stable().join(earlier.view().stable());
-        var mine = sample.digest(stable);
-        var theirs = earlier.digest(stable);
+        var mine = sample.digest(stable, earlier.view());
+        var theirs = earlier.digest(stable, view);
         check(
                 mine.equals(theirs),
                 "%s and %s both have %s, stable up to %s, and differ:%n%s%n%s%n%s",

@@ -24,7 +24,8 @@ import java.util.Map;
 /// update adds one to has counted as many as there are marks. A set cannot tell one from two, a
 /// counter can. No replica issues a transaction for a request when it has one for it, and every
 /// repetition is answered with a transaction that the replica has. After the faults each replica
-/// remembers the requests of all its transactions, unless a memory limit may have dropped some.
+/// remembers the requests of all its transactions, unless a memory limit may have dropped some. A
+/// scoped edge remembers those of its own transactions.
 final class P7Once extends Checker {
 
     /// A transaction that answers a request.
@@ -118,12 +119,12 @@ final class P7Once extends Checker {
     }
 
     private void remembers(ReplicaId at, View view) {
-        if (Shops.isScoped(view)) {
-            return; // it gets no request ids of other nodes
-        }
+        var isScoped = Shops.isScoped(view);
         answering.forEach((request, each) ->
                 check(
-                        each.stream().noneMatch(one -> view.clock().contains(one.by()))
+                        each.stream()
+                                        .filter(one -> !isScoped || one.by().replica().equals(at))
+                                        .noneMatch(one -> view.clock().contains(one.by()))
                                 || view.answers().find(request.bytes()).isPresent()
                                 || excused(hasMemoryLimit),
                         "%s has a transaction for request %s, and would run it again",

@@ -25,7 +25,8 @@ import java.util.TreeMap;
 /// admitted it too.
 ///
 /// The removal of an edge waits for no edge of another site. These stay within the cut although
-/// they have not reported. A scoped edge may have more, and then starts over.
+/// they have not reported. A scoped edge may have more, and must have started over when the cluster
+/// is quiet.
 final class RemovalsEnd extends Checker {
 
     private static final int VISITS = 2;
@@ -72,6 +73,18 @@ final class RemovalsEnd extends Checker {
                                     hub.at(),
                                     hub.view().membership().leaving()));
             case Event.Published(var at, var view) -> published(at, view);
+            case Event.Healed(var outcomes) ->
+                    outcomes.stream()
+                            .filter(it -> Shops.isScoped(it.view()))
+                            .forEach(it ->
+                                    check(
+                                            it.view()
+                                                    .membership()
+                                                    .cutOff(it.view().clock())
+                                                    .isEmpty(),
+                                            "%s keeps events beyond a cut: %s",
+                                            it.at(),
+                                            it.view().clock()));
             case Event.Stopped(var at) -> views.remove(at);
             case Event.Lost(var at, _) -> reported.remove(at);
             default -> {}

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
 import io.minidote.membership.HeldScope;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.View;
 import java.util.List;
 
@@ -28,6 +29,11 @@ public final class Shops {
     public static Key<ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>
             counter(String name) {
         return new Key<>(BUCKET, Bytes.of(name), ResettableCounter.TYPE);
+    }
+
+    /// The scope for which the data of a view is filtered.
+    public static EdgeScope scope(View view) {
+        return HeldScope.of(view.objects().get(HeldScope.KEY));
     }
 
     /// Whether the data of a view is filtered.

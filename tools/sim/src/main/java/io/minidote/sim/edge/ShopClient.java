@@ -67,6 +67,12 @@ public final class ShopClient {
         if (isStopped) {
             return;
         }
+        writeAnywhere();
+        agenda.in(chance.between(1_000, 40_000), this::act);
+    }
+
+    /// Writes some of the keys that a node may change.
+    public void writeAnywhere() {
         var at = chance.pick(machines.names());
         var scope = layout.scopes.of(at);
         var owners =
@@ -77,7 +83,6 @@ public final class ShopClient {
         if (!owners.isEmpty()) {
             write(at, owners);
         }
-        agenda.in(chance.between(1_000, 40_000), this::act);
     }
 
     private String pickHub() {
