@@ -1,7 +1,7 @@
 /// One running node: how it reaches its peers, the loop that steps its replica, its configuration
 /// and administration, and the API for programs that have it inside.
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // search and cli are built later
+@SuppressWarnings("module") // search, cli and torture are built later
 module io.minidote.node {
     requires static org.jspecify;
     requires transitive io.minidote.core;
@@ -15,7 +15,8 @@ module io.minidote.node {
     exports io.minidote.api;
     exports io.minidote.link;
     exports io.minidote.link.tcp to
-            io.minidote.cli;
+            io.minidote.cli,
+            io.minidote.torture;
     exports io.minidote.link.tls;
     exports io.minidote.memory;
     exports io.minidote.node;

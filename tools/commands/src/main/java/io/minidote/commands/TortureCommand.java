@@ -44,6 +44,8 @@ import picocli.CommandLine.Spec;
             "  minidote torture --time 10min --seed 42",
             "  minidote torture --time 30min --full",
             "  minidote torture --nodes 5 --sites 3          two nodes at each site",
+            "  minidote torture --near --one-at-a-time       one Redis through single failures",
+            "  minidote torture --near --nodes 5 --sites 2 --round-trip 80ms",
             "  minidote torture --edges 2                    two further nodes are edges",
             "  minidote torture --nodes 5 --clients 20 --faults kill,partition,wipe",
             "  minidote torture --keep --folder ./run"
@@ -51,6 +53,11 @@ import picocli.CommandLine.Spec;
 public final class TortureCommand implements PluginCommand {
 
     private static final int MOST_CLIENTS = 1_000;
+
+    /// Sites at this distance are far beyond the default of `peer.near`.
+    private static final Duration SHORTEST_ROUND_TRIP = Duration.ofMillis(20);
+
+    private static final Duration LONGEST_ROUND_TRIP = Duration.ofMillis(500);
     private static final String ALL = "all";
     private static final String NONE = "none";
 
@@ -107,6 +114,16 @@ public final class TortureCommand implements PluginCommand {
     private int sites;
 
     @Option(
+            names = "--round-trip",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description =
+                    "Delay the links between the sites, and those of edges, to this round trip: 20ms to"
+                            + " 500ms. With --near, each site is then a group of its own. The nodes"
+                            + " listen at 127.0.0.1, also as root (default: no delay).")
+    private Duration roundTrip = Duration.ZERO;
+
+    @Option(
             names = "--clients",
             paramLabel = "N",
             defaultValue = "8",
@@ -123,6 +140,13 @@ public final class TortureCommand implements PluginCommand {
                     "The faults, with commas between, or none (default: ${DEFAULT-VALUE})."
                             + " Possible: ${COMPLETION-CANDIDATES}.")
     private List<String> faults = List.of();
+
+    @Option(
+            names = "--one-at-a-time",
+            description =
+                    "Let the nodes recover from each fault before the next. Otherwise faults overlap, which"
+                            + " ends the promise of near hubs for most of the run.")
+    private boolean oneAtATime;
 
     @Option(
             names = "--near",
@@ -168,6 +192,9 @@ public final class TortureCommand implements PluginCommand {
         demand("--edges", edges, 0, TortureOptions.MOST_EDGES);
         demand("--sites", sites, 0, nodes + 1);
         demand("--clients", clients, 1, MOST_CLIENTS);
+        if (!roundTrip.isZero()) {
+            checkRoundTrip();
+        }
         var options =
                 new TortureOptions(
                         seed == null ? new SecureRandom().nextInt(1_000_000) : seed,
@@ -175,9 +202,11 @@ public final class TortureCommand implements PluginCommand {
                         nodes,
                         edges,
                         sites,
+                        roundTrip,
                         clients,
                         near,
                         kinds(),
+                        oneAtATime,
                         !noStrong,
                         full,
                         tls,
@@ -198,6 +227,30 @@ public final class TortureCommand implements PluginCommand {
             throw new ParameterException(
                     spec.commandLine(),
                     "%s is %d, but must be %d to %d".formatted(option, value, least, most));
+        }
+    }
+
+    private void checkRoundTrip() {
+        if (roundTrip.compareTo(SHORTEST_ROUND_TRIP) < 0
+                || roundTrip.compareTo(LONGEST_ROUND_TRIP) > 0) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--round-trip is %d ms, but must be %d to %d ms"
+                            .formatted(
+                                    roundTrip.toMillis(),
+                                    SHORTEST_ROUND_TRIP.toMillis(),
+                                    LONGEST_ROUND_TRIP.toMillis()));
+        }
+        if (sites < 2) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--round-trip delays the links between sites; add --sites 2 or more");
+        }
+        if (tls) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--tls hides the site of a connection from the relays for --round-trip; leave out"
+                            + " one of the two");
         }
     }
 

@@ -3,59 +3,63 @@ package io.minidote.torture;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.torture.environment.FaultTarget;
+import io.minidote.torture.environment.HubGroup;
 import io.minidote.torture.verdict.OneRedis;
+import io.minidote.torture.verdict.OneRedis.Verb;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// A Redis client that increments one counter at each hub process in turn, until it is interrupted.
-/// Its connections stay open, so a request follows the previous reply at once.
-record NearLoad(FaultTarget arena, Supplier<Duration> clock, OneRedis numbers) implements Runnable {
+/// A Redis client at one hub that reads and increments the counter of its group, until it is
+/// interrupted. Each hub has its own client, so a frozen one does not stop the others.
+record NearLoad(
+        FaultTarget arena, HubGroup group, String hub, Supplier<Duration> clock, OneRedis numbers)
+        implements Runnable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(7);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     @Override
     public void run() {
-        var connections = new TreeMap<String, RespConnection>();
+        var place = arena.nodes().place(hub);
         try {
-            while (!Thread.interrupted()) {
+            while (true) {
                 Thread.sleep(PAUSE);
-                for (var hub : arena.cast().hubProcesses()) {
-                    if (arena.turnstiles().enter(hub)) {
-                        try {
-                            draw(hub, connections);
-                        } finally {
-                            arena.turnstiles().leave(hub);
-                        }
-                    }
+                try (var connection =
+                        RespConnection.open(place.host(), place.redisPort(), PATIENCE)) {
+                    count(connection);
+                } catch (IOException _) {
+                    // The command may have run, and then only raises the later numbers.
                 }
             }
         } catch (InterruptedException _) {
             // The run is over.
-        } finally {
-            connections.values().forEach(RespConnection::close);
         }
     }
 
-    private void draw(String hub, Map<String, RespConnection> connections) {
-        var connection = connections.remove(hub);
-        try {
-            if (connection == null) {
-                var place = arena.nodes().place(hub);
-                connection = RespConnection.open(place.host(), place.redisPort(), PATIENCE);
+    private void count(RespConnection connection) throws IOException, InterruptedException {
+        while (true) {
+            if (arena.turnstiles().enter(hub)) {
+                try {
+                    send(connection, Verb.GET);
+                    send(connection, Verb.INCR);
+                } finally {
+                    arena.turnstiles().leave(hub);
+                }
             }
-            var from = clock.get();
-            if (connection.call("INCR", "near:count") instanceof Reply.Number(var number)) {
-                numbers.add(hub, from, clock.get(), number);
-            }
-            connections.put(hub, connection);
-        } catch (IOException _) {
-            if (connection != null) {
-                connection.close();
-            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    private void send(RespConnection connection, Verb verb) throws IOException {
+        var from = clock.get();
+        var reply = connection.call(verb.name(), "near:" + group.hubs().getFirst());
+        var to = clock.get();
+        switch (reply) {
+            case Reply.Number(var number) -> numbers.add(hub, verb, from, to, number);
+            case Reply.Text(var text) -> numbers.add(hub, verb, from, to, Long.parseLong(text));
+            case Reply.Nil _ -> numbers.add(hub, verb, from, to, 0);
+            default -> {} // refusals are a matter of P8
         }
     }
 }

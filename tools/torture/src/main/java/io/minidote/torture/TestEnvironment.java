@@ -94,7 +94,7 @@ final class TestEnvironment implements AutoCloseable {
         var network =
                 machine.can(Ability.NETWORKS)
                         ? Namespaces.make(cast.outside(), cast.embedded())
-                        : AdminCuts.make(cast.outside(), cast.embedded(), slows);
+                        : AdminCuts.make(cast, slows, options.roundTrip());
         var disks = new SmallDisks(folder, machine.can(Ability.SMALL_DISKS), options.full());
         var clocks = new Clocks(folder, machine.fakeClock());
         var nodes = new Nodes(network, disks, clocks, folder, settings, options.full());

@@ -8,6 +8,7 @@ import io.minidote.torture.client.Keys;
 import io.minidote.torture.client.Recorder;
 import io.minidote.torture.environment.Chance;
 import io.minidote.torture.environment.DeadRuns;
+import io.minidote.torture.environment.HubGroup;
 import io.minidote.torture.environment.Leftovers;
 import io.minidote.torture.environment.NodeNames;
 import io.minidote.torture.environment.Nodes;
@@ -53,6 +54,9 @@ public final class Torture {
     /// be wiped.
     private static final Duration RECOVERY_WHEN_FULL = Duration.ofSeconds(30);
 
+    /// The time between single faults. The judge of P17 must not take them for overlapping ones.
+    private static final Duration REST = OneRedis.SETTLING.plusSeconds(2);
+
     private static final int SECONDS_TO_CLEAN_UP = 30;
 
     private static final int SEEDS_OF_FAR_CLOCKS = 4;
@@ -65,11 +69,21 @@ public final class Torture {
     private final PrintWriter out;
     private final NodeNames cast;
 
+    /// Empty if the hubs have `peer.near = off`.
+    private final List<HubGroup> groups;
+
     public Torture(TortureOptions options, Judge judge, PrintWriter out) {
         this.options = options;
         this.judge = judge;
         this.out = out;
         cast = NodeNames.of(options.nodes()).withEdges(options.edges()).atSites(options.sites());
+        if (!options.near()) {
+            groups = List.of();
+        } else if (options.roundTrip().isPositive()) {
+            groups = HubGroup.ofSites(cast);
+        } else {
+            groups = List.of(HubGroup.ofAll(cast));
+        }
     }
 
     /// Runs everything. Removes all resources of the run from this machine, also when it is
@@ -126,6 +140,9 @@ public final class Torture {
 
     private boolean run(Path folder) throws IOException, InterruptedException {
         var machine = options.privileged() ? Machine.look() : Machine.ofNobodySpecial();
+        if (options.roundTrip().isPositive()) {
+            machine = machine.withRelays();
+        }
         var kinds = able(machine);
         var site =
                 TestEnvironment.make(
@@ -146,6 +163,7 @@ public final class Torture {
                                 .map(node -> node + " at " + cast.site(node).orElse("none"))
                                 .collect(Collectors.joining(", ")));
             }
+            groups.forEach(group -> say("near group: %s", String.join(" ", group.hubs())));
             site.start(STARTING);
             if (options.strong()) {
                 StrongLoad.makeKeysStrong(
@@ -249,9 +267,11 @@ public final class Torture {
             all.add(
                     new ResourceSampler(
                             site.arena(), site.embedded().node(), recorder::now, usage));
-            var numbers = new OneRedis();
-            if (options.near()) {
-                all.add(new NearLoad(site.arena(), recorder::now, numbers));
+            var numbers = new OneRedis(groups);
+            for (var group : groups) {
+                for (var hub : group.hubs()) {
+                    all.add(new NearLoad(site.arena(), group, hub, recorder::now, numbers));
+                }
             }
             if (!cast.edges().isEmpty()) {
                 all.add(new ForeignLoad(site.arena()));
@@ -262,11 +282,7 @@ public final class Torture {
             report.struck(nemesis.struck());
             report.add(
                     Availability.judge(
-                            cast,
-                            nemesis.struck(),
-                            recorder.asked(),
-                            options.full(),
-                            options.near()));
+                            cast, nemesis.struck(), recorder.asked(), options.full(), groups));
             if (options.near()) {
                 report.add(numbers.judge(nemesis.struck()));
             }
@@ -325,7 +341,11 @@ public final class Torture {
             for (var client : clients) {
                 threads.add(Thread.ofVirtual().name("client").start(client));
             }
-            nemesis.start();
+            if (options.oneAtATime()) {
+                nemesis.startOneAtATime(REST);
+            } else {
+                nemesis.start();
+            }
             while (recorder.now().compareTo(options.time()) < 0) {
                 var left = options.time().minus(recorder.now());
                 Thread.sleep(left.compareTo(PROGRESS) < 0 ? left : PROGRESS);

@@ -14,8 +14,10 @@ import java.util.Set;
 ///   and leaves
 /// @param edges the number of further processes that are edges
 /// @param sites the number of sites among which all nodes are divided; 0 for none
-/// @param near whether the hub processes act as one Redis; otherwise each runs its own commands
+/// @param roundTrip between the sites, and to the edges; zero for no delay
+/// @param near whether near hub processes act as one Redis; otherwise each runs its own commands
 /// @param kinds the faults that may happen, if the machine can produce them
+/// @param oneAtATime whether the nodes recover from each fault before the next
 /// @param strong whether as many further clients write strong keys
 /// @param full whether the node processes have 512 MiB, and are kept nearly full
 /// @param tls whether nodes use TLS between each other
@@ -28,9 +30,11 @@ public record TortureOptions(
         int nodes,
         int edges,
         int sites,
+        Duration roundTrip,
         int clients,
         boolean near,
         Set<FaultKind> kinds,
+        boolean oneAtATime,
         boolean strong,
         boolean full,
         boolean tls,

@@ -2,6 +2,7 @@ package io.minidote.torture.environment;
 
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.link.tcp.Hellos;
 import io.minidote.local.NodePlace;
 import io.minidote.local.PortBlock;
 import io.minidote.local.SlowLinks;
@@ -14,10 +15,12 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Cuts links between nodes at the loopback address by `MINIDOTE.ADMIN cut`, which needs no
-/// privileges. A link is cut in both directions or not at all. Relays in front of the peer ports
-/// can slow down the data that a node receives.
+/// privileges. A link is cut in both directions or not at all, also in place of a refusal. Relays
+/// in front of the peer ports can slow down the data that a node receives, and put sites at a
+/// distance.
 ///
 /// A node forgets its cuts when it ends, and reads no commands while it is frozen. So one thread
 /// for each node repeats the commands until the node has accepted them.
@@ -31,39 +34,58 @@ public final class AdminCuts implements Network {
 
     private static final long RATE = 32_000;
 
-    private record Relay(SlowLinks links, int port) {}
+    /// The relays that a fault can slow down, by their nodes.
+    private final Map<String, SlowLinks> relays = new TreeMap<>();
 
-    private final Map<String, Relay> relays = new TreeMap<>();
+    private final SlowLinks distance;
+    private final Map<String, Integer> advertised = new TreeMap<>();
     private final Map<String, Ports> ports = new TreeMap<>();
     private final List<Thread> telling = new ArrayList<>();
     private volatile Disturbance wanted = Disturbance.NONE;
 
     private final PortBlock block;
 
-    private AdminCuts(PortBlock block) {
+    private AdminCuts(PortBlock block, Duration roundTrip) {
         this.block = block;
+        distance = new SlowLinks(roundTrip.dividedBy(2));
     }
 
-    /// @param nodes that accept the command
-    /// @param here the node inside this process: its links are cut at the other ends
+    /// The embedded node accepts no command, so its links are cut at the other ends.
+    ///
     /// @param slows whether links can be slowed down; they then pass relays all the time
-    public static AdminCuts make(List<String> nodes, String here, boolean slows)
+    /// @param roundTrip between nodes that are no [neighbours][NodeNames#neighbours]
+    public static AdminCuts make(NodeNames cast, boolean slows, Duration roundTrip)
             throws IOException {
-        var made = new AdminCuts(PortBlock.claim());
+        var made = new AdminCuts(PortBlock.claim(), roundTrip);
+        var nodes = cast.everybody();
         var free = made.block.ports();
         for (var i = 0; i < nodes.size(); i++) {
             made.ports.put(nodes.get(i), new Ports(free.get(2 * i), free.get(2 * i + 1)));
         }
-        made.ports.put(here, new Ports(free.get(2 * nodes.size()), free.get(2 * nodes.size() + 1)));
-        for (var node : nodes) {
+        for (var node : cast.outside()) {
             if (slows) {
                 var links = new SlowLinks(Duration.ZERO);
-                made.relays.put(node, new Relay(links, links.to(made.ports(node).peers())));
+                made.relays.put(node, links);
+                made.advertised.put(node, links.to(made.advertisedPort(node)));
             }
             made.telling.add(
                     Thread.ofVirtual().name("cuts-of-" + node).start(() -> made.tell(node)));
         }
+        if (roundTrip.isPositive()) {
+            for (var node : nodes) {
+                made.delay(node, cast.neighbours(node));
+            }
+        }
         return made;
+    }
+
+    /// A node has one address for all peers, so its relay recognises neighbours by their hellos.
+    private void delay(String node, List<String> neighbours) throws IOException {
+        advertised.put(
+                node,
+                distance.to(
+                        advertisedPort(node),
+                        caller -> Hellos.caller(caller).filter(neighbours::contains).isPresent()));
     }
 
     @Override
@@ -71,20 +93,21 @@ public final class AdminCuts implements Network {
         wanted = disturbance;
         relays.forEach((node, relay) -> {
             var isSlow = disturbance.narrow().contains(node);
-            relay.links().change(isSlow ? DELAY : Duration.ZERO, isSlow ? RATE : 0);
+            relay.change(isSlow ? DELAY : Duration.ZERO, isSlow ? RATE : 0);
         });
     }
 
     @Override
     public int advertisedPort(String node) {
-        var relay = relays.get(node);
-        return relay == null ? ports(node).peers() : relay.port();
+        return advertised.getOrDefault(node, ports(node).peers());
     }
 
     /// The peers that a node must not reach.
     private SortedSet<String> cutOffFrom(String node) {
         var others = new TreeSet<String>();
-        for (var link : wanted.cut()) {
+        var present = wanted;
+        for (var link :
+                Stream.concat(present.cut().stream(), present.refused().stream()).toList()) {
             if (link.from().equals(node)) {
                 others.add(link.to());
             } else if (link.to().equals(node)) {
@@ -167,8 +190,9 @@ public final class AdminCuts implements Network {
             thread.join();
         }
         for (var relay : relays.values()) {
-            relay.links().close();
+            relay.close();
         }
+        distance.close();
         block.close();
     }
 }

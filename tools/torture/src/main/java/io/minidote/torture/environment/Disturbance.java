@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The faults of links between nodes. One link may have all of them.
 ///
@@ -56,6 +57,16 @@ public record Disturbance(
             }
         }
         return new Disturbance(more, refused, lossy, narrow);
+    }
+
+    /// Whether a link has any fault, in either direction.
+    public boolean affects(Link link) {
+        return Stream.of(link, link.back())
+                .anyMatch(way ->
+                        cut.contains(way)
+                                || refused.contains(way)
+                                || lossy.contains(way)
+                                || narrow.contains(way.to()));
     }
 
     /// Whether this node is cut off from all others, in both directions.

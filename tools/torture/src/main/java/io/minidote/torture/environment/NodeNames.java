@@ -63,6 +63,15 @@ public record NodeNames(
                 : Optional.of(Character.toString('a' + index * sites / hubs().size()));
     }
 
+    /// The hubs at the site of a node, with that node and perhaps the spare one. Without sites,
+    /// these are all hubs. An edge has none.
+    public List<String> neighbours(String node) {
+        return everybody().stream()
+                .filter(other -> !edges.contains(node) && !edges.contains(other))
+                .filter(other -> site(other).equals(site(node)))
+                .toList();
+    }
+
     /// The permanent nodes.
     public List<String> steady() {
         var all = new ArrayList<>(processes);

@@ -47,6 +47,25 @@ public record BrokenLinks(
                 Disturbance.cut(sides.between()));
     }
 
+    /// The link between two hub processes, of one site if possible. It is silent in both directions
+    /// or in one, or it refuses connections.
+    static BrokenLinks oneLink(Chance chance, NodeNames cast) {
+        var one = chance.oneOf(cast.hubProcesses());
+        var others = without(cast.hubProcesses(), List.of(one));
+        var near = others.stream().filter(cast.neighbours(one)::contains).toList();
+        var link = new Link(one, chance.oneOf(near.isEmpty() ? others : near));
+        var both = List.of(link, link.back());
+        return new BrokenLinks(
+                FaultKind.ONE_LINK,
+                List.of(one, link.to()),
+                "",
+                chance.oneOf(
+                        List.of(
+                                Disturbance.cut(both),
+                                Disturbance.cut(List.of(link)),
+                                Disturbance.refused(both))));
+    }
+
     /// One side receives messages from the other, but its own do not arrive.
     static BrokenLinks oneWay(Chance chance, NodeNames cast) {
         var sides = Sides.of(chance, cast);

@@ -1,6 +1,7 @@
 package io.minidote.torture.fault;
 
 import io.minidote.torture.environment.Broken;
+import io.minidote.torture.environment.Disturbance;
 import io.minidote.torture.environment.FaultTarget;
 import io.minidote.torture.environment.NotNow;
 import java.io.IOException;
@@ -32,6 +33,11 @@ public sealed interface Fault
     /// Details for the report; empty if the kind and the nodes describe the fault.
     default String detail() {
         return "";
+    }
+
+    /// The links that a fault of [FaultKind.Track#LINKS] breaks.
+    default Disturbance disturbance() {
+        return Disturbance.NONE;
     }
 
     /// @throws NotNow if the fault would itself break a promise at this moment

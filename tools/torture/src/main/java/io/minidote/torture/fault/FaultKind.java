@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 /// All kinds of faults. There is no other list of them.
 public enum FaultKind {
     PARTITION("partition", Track.LINKS, 2, 10, Set.of(), BrokenLinks::partition),
+    ONE_LINK("one-link", Track.LINKS, 2, 10, Set.of(), BrokenLinks::oneLink),
     ONE_WAY("one-way", Track.LINKS, 2, 8, Set.of(NETWORKS), BrokenLinks::oneWay),
     BRIDGE("bridge", Track.LINKS, 2, 10, Set.of(), BrokenLinks::bridge),
     RING("ring", Track.LINKS, 2, 10, Set.of(), BrokenLinks::ring),

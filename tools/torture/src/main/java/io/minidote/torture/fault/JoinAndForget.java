@@ -32,6 +32,8 @@ record JoinAndForget(String node) implements Fault {
 
     @Override
     public void end(FaultTarget arena) throws IOException, InterruptedException {
-        arena.forget(node);
+        if (!arena.forget(node)) {
+            throw new IOException(node + " is still a member");
+        }
     }
 }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 
 /// A node with an empty disk joins, serves for a while, and leaves by command.
-record JoinAndLeave(String node) implements Fault {
+public record JoinAndLeave(String node) implements Fault {
 
     static JoinAndLeave plan(Chance chance, NodeNames cast) {
         return new JoinAndLeave(cast.spare());
@@ -31,8 +31,8 @@ record JoinAndLeave(String node) implements Fault {
 
     @Override
     public void end(FaultTarget arena) throws IOException, InterruptedException {
-        if (!arena.leave(node)) {
-            arena.forget(node);
+        if (!arena.leave(node) && !arena.forget(node)) {
+            throw new IOException(node + " is still a member");
         }
     }
 }

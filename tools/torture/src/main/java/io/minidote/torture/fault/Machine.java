@@ -74,6 +74,15 @@ public record Machine(Map<Ability, String> lacking, Optional<Path> fakeClock) {
                 : new Machine(lacking, Optional.empty());
     }
 
+    /// This machine with all nodes at the loopback address, where relays can delay their links.
+    public Machine withRelays() {
+        var less = new EnumMap<Ability, String>(Ability.class);
+        less.putAll(lacking);
+        less.put(Ability.NETWORKS, "the relays for --round-trip run without them");
+        less.remove(Ability.BANDWIDTH);
+        return new Machine(less, fakeClock);
+    }
+
     public boolean can(Ability ability) {
         return !lacking.containsKey(ability);
     }

@@ -7,11 +7,16 @@ import io.minidote.torture.fault.Schedule.Planned;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/// Carries out a schedule of faults, with a thread for each track.
+/// Carries out a schedule of faults: with a thread for each track, or one fault at a time.
 public final class Nemesis {
+
+    /// The longest wait for the nodes after one of a series of single faults.
+    private static final Duration RETURNING = Duration.ofSeconds(45);
 
     private final Schedule schedule;
     private final FaultTarget arena;
@@ -40,16 +45,32 @@ public final class Nemesis {
         this.recovery = recovery;
     }
 
+    /// Lets the faults of different tracks overlap.
     public void start() {
         for (var track : FaultKind.Track.values()) {
-            threads.add(
-                    Thread.ofVirtual()
-                            .name("faults-of-" + track)
-                            .start(() -> run(schedule.of(track))));
+            start(track.name(), schedule.of(track), Duration.ZERO);
         }
     }
 
-    private void run(List<Planned> track) {
+    /// Lets each fault wait until all nodes have served for `rest` since the previous one. The run
+    /// then ends before most of its schedule. Only the faults of clocks overlap the others.
+    public void startOneAtATime(Duration rest) {
+        start("CLOCKS", schedule.of(FaultKind.Track.CLOCKS), Duration.ZERO);
+        start(
+                "NODES",
+                Stream.of(FaultKind.Track.values())
+                        .filter(track -> track != FaultKind.Track.CLOCKS)
+                        .flatMap(track -> schedule.of(track).stream())
+                        .sorted(Comparator.comparing(Planned::from))
+                        .toList(),
+                rest);
+    }
+
+    private void start(String name, List<Planned> faults, Duration rest) {
+        threads.add(Thread.ofVirtual().name("faults-of-" + name).start(() -> run(faults, rest)));
+    }
+
+    private void run(List<Planned> track, Duration rest) {
         try {
             for (var planned : track) {
                 var early = planned.from().minus(now.get());
@@ -63,6 +84,13 @@ public final class Nemesis {
                     return;
                 }
                 strike(planned.fault(), planned.to().minus(planned.from()));
+                if (rest.isPositive()) {
+                    arena.awaitServing(RETURNING);
+                    if (now.get().plus(rest).compareTo(end) >= 0) {
+                        return;
+                    }
+                    Thread.sleep(rest);
+                }
             }
         } catch (InterruptedException _) {
             // The run has ended.

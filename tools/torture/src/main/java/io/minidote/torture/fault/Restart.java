@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.List;
 
 /// `SIGTERM`: the process finishes its requests, and ends.
-record Restart(List<String> nodes) implements Fault {
+public record Restart(List<String> nodes) implements Fault {
 
-    Restart {
+    public Restart {
         nodes = List.copyOf(nodes);
     }
 

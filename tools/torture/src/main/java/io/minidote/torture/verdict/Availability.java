@@ -1,6 +1,7 @@
 package io.minidote.torture.verdict;
 
 import io.minidote.torture.client.Asked;
+import io.minidote.torture.environment.HubGroup;
 import io.minidote.torture.environment.NodeNames;
 import io.minidote.torture.fault.BrokenLinks;
 import io.minidote.torture.fault.FaultKind;
@@ -20,8 +21,8 @@ import java.util.Set;
 /// A full node may also answer `LOADING` from the beginning of a merge in place until it serves
 /// again.
 ///
-/// Near hubs depend on their primary. After a fault of any process or link they may close a
-/// connection, but not let it time out. They share the troubles of each other's disks.
+/// Near hubs depend on their primary. After a fault of a member, or of a link between members, they
+/// may close a connection, but not let it time out. They share the troubles of each other's disks.
 ///
 /// The limit is the timeout of the client.
 public final class Availability {
@@ -37,26 +38,26 @@ public final class Availability {
 
     private final NodeNames cast;
     private final List<FaultRecord> struck;
-    private final boolean areNear;
+    private final List<HubGroup> groups;
     private long looks;
     private long alone;
     private final List<String> findings = new ArrayList<>();
 
-    private Availability(NodeNames cast, List<FaultRecord> struck, boolean areNear) {
-        this.areNear = areNear;
+    private Availability(NodeNames cast, List<FaultRecord> struck, List<HubGroup> groups) {
+        this.groups = groups;
         this.cast = cast;
         this.struck = struck;
     }
 
     /// @param areFull whether the nodes lack memory for a second state
-    /// @param areNear whether the hub processes act as one Redis
+    /// @param groups the hub processes that act as one Redis
     public static Verdict judge(
             NodeNames cast,
             List<FaultRecord> struck,
             List<Asked> asked,
             boolean areFull,
-            boolean areNear) {
-        var judge = new Availability(cast, struck, areNear);
+            List<HubGroup> groups) {
+        var judge = new Availability(cast, struck, groups);
         for (var node : cast.steady()) {
             var requests =
                     asked.stream()
@@ -133,17 +134,21 @@ public final class Availability {
     }
 
     private boolean isExcusedByPrimary(Asked asked) {
-        if (asked.answered() || !areNear || !cast.hubProcesses().contains(asked.node())) {
+        if (asked.answered()) {
             return false;
         }
+        var members =
+                groups.stream()
+                        .filter(group -> group.hubs().contains(asked.node()))
+                        .flatMap(group -> group.withSpare().stream())
+                        .toList();
         var isClosed =
                 asked.trouble().startsWith("no answer") && !asked.trouble().contains("timed out");
         return struck.stream()
                 .filter(one -> one.overlaps(asked.from().minus(SETTLING), asked.to()))
-                .map(one -> one.fault().kind())
-                .anyMatch(kind ->
-                        OF_DISKS.contains(kind)
-                                || isClosed && kind.track() != FaultKind.Track.CLOCKS);
+                .map(FaultRecord::fault)
+                .filter(fault -> Harm.of(fault, members) != Harm.NONE)
+                .anyMatch(fault -> isClosed || OF_DISKS.contains(fault.kind()));
     }
 
     private boolean isCutOff(Asked asked) {

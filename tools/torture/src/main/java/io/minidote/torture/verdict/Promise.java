@@ -70,7 +70,7 @@ enum Promise {
     COPIES(MovingCounter.COPIES, "one loss after the repair", Set.of(), MovingCounter.COPIES),
     ONE_REDIS(
             OneRedis.NAME,
-            "only with --near; broken links are not judged",
+            "only with --near; most failures are judged with --one-at-a-time",
             Set.of(),
             OneRedis.NAME);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class AdminCutsTest {
     @Test
     void anOpenConnectionBecomesSlowWithoutPrivileges() throws Exception {
         var here = InetAddress.getLoopbackAddress();
-        try (var network = AdminCuts.make(List.of("n1"), "java", true);
+        try (var network = AdminCuts.make(NodeNames.of(1), true, Duration.ZERO);
                 var node = new ServerSocket(network.ports("n1").peers(), 1, here);
                 var peer = new Socket(here, network.advertisedPort("n1"));
                 var accepted = node.accept()) {

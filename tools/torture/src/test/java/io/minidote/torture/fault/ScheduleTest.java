@@ -85,6 +85,17 @@ class ScheduleTest {
     }
 
     @Test
+    void oneLinkBreaksWithinASite() {
+        var cast = NodeNames.of(5).atSites(2);
+        for (var seed = 0; seed < 20; seed++) {
+            var fault = BrokenLinks.oneLink(new Chance(seed), cast);
+            var link = new Link(fault.nodes().getFirst(), fault.nodes().getLast());
+            assertThat(fault.disturbance().affects(link.back())).isTrue();
+            assertThat(cast.site(link.from())).isEqualTo(cast.site(link.to()));
+        }
+    }
+
+    @Test
     void sixNodesFormThreeSitesAndTheSpareOneJoinsTheFirst() {
         var cast = NodeNames.of(5).atSites(3);
         assertThat(cast.everybody().stream().map(node -> cast.site(node).orElseThrow()))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.torture.client.Asked;
 import io.minidote.torture.environment.Disturbance;
+import io.minidote.torture.environment.HubGroup;
 import io.minidote.torture.environment.Link;
 import io.minidote.torture.environment.NodeNames;
 import io.minidote.torture.fault.BrokenLinks;
@@ -92,12 +93,13 @@ class AvailabilityTest {
                         asked(9, 10, loading),
                         asked(11, 12, merging),
                         asked(80, 81, merging));
-        assertThat(Availability.judge(CAST, List.of(), asked, true, false).findings())
+        assertThat(Availability.judge(CAST, List.of(), asked, true, List.of()).findings())
                 .containsExactly(
                         "n1, asked at 5.0 s: no answer",
                         "n1, asked at 9.0 s: " + loading,
                         "n1, asked at 80.0 s: " + merging);
-        assertThat(Availability.judge(CAST, List.of(), asked, false, false).findings()).hasSize(6);
+        assertThat(Availability.judge(CAST, List.of(), asked, false, List.of()).findings())
+                .hasSize(6);
     }
 
     @Test
@@ -110,16 +112,33 @@ class AvailabilityTest {
                         asked(30, 31, "no answer: closed"));
         var struck = List.of(killed("n2", 10, 15));
 
-        assertThat(Availability.judge(CAST, struck, asked, false, true).findings())
+        assertThat(
+                        Availability.judge(
+                                        CAST, struck, asked, false, List.of(HubGroup.ofAll(CAST)))
+                                .findings())
                 .containsExactly(
                         "n1, asked at 11.0 s: no answer: Read timed out",
                         "n1, asked at 12.0 s: refused with BUSY",
                         "n1, asked at 30.0 s: no answer: closed");
-        assertThat(Availability.judge(CAST, struck, asked, false, false).findings()).hasSize(4);
+        assertThat(Availability.judge(CAST, struck, asked, false, List.of()).findings()).hasSize(4);
+    }
+
+    @Test
+    void aFaultOutsideItsGroupExcusesNoClosedConnection() {
+        var cast = NodeNames.of(4).atSites(2);
+        var groups = HubGroup.ofSites(cast);
+        var asked = List.of(asked(10, 11, "no answer: closed"));
+        var between = Disturbance.cut(List.of(new Link("n1", "n4")));
+        var cut = new BrokenLinks(FaultKind.ONE_LINK, List.of("n1", "n4"), "", between);
+        var outside = List.of(killed("n4", 10, 15), struck(cut, 10, 15));
+        var inside = List.of(killed("n2", 10, 15));
+
+        assertThat(Availability.judge(cast, outside, asked, false, groups).held()).isFalse();
+        assertThat(Availability.judge(cast, inside, asked, false, groups).held()).isTrue();
     }
 
     private static Verdict judge(List<FaultRecord> struck, Asked... asked) {
-        return Availability.judge(CAST, struck, List.of(asked), false, false);
+        return Availability.judge(CAST, struck, List.of(asked), false, List.of());
     }
 
     private static Asked asked(int from, int to, String trouble) {
