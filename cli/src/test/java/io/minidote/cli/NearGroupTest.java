@@ -2,11 +2,20 @@ package io.minidote.cli;
 
 import static io.minidote.cli.NearHubs.FOLLOWER;
 import static io.minidote.cli.ShardsInTest.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.near.NearGroup;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// All tests that need three near hubs with the usual settings, and stop none. They share one
 /// group.
@@ -117,6 +128,51 @@ class NearGroupTest {
             }
         } finally {
             operator.check("ACL SETUSER default nopass", "+OK");
+        }
+    }
+
+    /// One follower confirms the deletion at once, and the other is busy for a moment.
+    @ParameterizedTest
+    @CsvSource({
+        "ACL DELUSER gone, :1",
+        "MINIDOTE.ONCE deletion ACL DELUSER gone, :1",
+        "MULTI; ACL DELUSER gone; EXEC, +OK; +QUEUED; [:1]",
+        "MINIDOTE.BEGIN; ACL DELUSER gone; MINIDOTE.COMMIT, +OK; :1; +OK"
+    })
+    void noFollowerServesADeletedUserAfterTheReply(String commands, String replies)
+            throws Exception {
+        var operator = hubs.client(hubs.primary());
+        var watcher = hubs.client(hubs.primary());
+        var reader = hubs.client(FOLLOWER);
+        operator.check("ACL SETUSER gone on nopass ~* +@all", "+OK");
+        eventually(() -> assertThat(statusOverHttp("gone:any")).isEqualTo(200));
+        reader.check("AUTH gone any; READONLY; GET absent", "+OK; +OK; nil");
+        Callable<?> deletion =
+                () -> {
+                    var began = System.nanoTime();
+                    operator.check(commands, replies);
+                    if (System.nanoTime() - began < NearGroup.WAIT_FOR_ALL.toNanos()) {
+                        assertThat(reader.ask("GET absent")).matches("-NOAUTH.*|closed");
+                        assertThat(statusOverHttp("gone:any")).isEqualTo(401);
+                    }
+                    return null;
+                };
+        Future<?> deleted;
+        try (var _ = hubs.occupyWriter(FOLLOWER)) {
+            deleted = NearHubs.inBackground(deletion);
+            eventually(() -> assertThat(watcher.ask("ACL GETUSER gone")).isEqualTo("nil"));
+            watcher.check("SET copied 1", "+OK");
+            Thread.sleep(50); // an early reply has come by now
+        }
+        deleted.get();
+    }
+
+    private static int statusOverHttp(String login) throws IOException, InterruptedException {
+        var address = URI.create(hubs.nodes.httpAddress(0, FOLLOWER) + "/v1/buckets");
+        var basic = "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+        var request = HttpRequest.newBuilder(address).header("Authorization", basic).build();
+        try (var http = HttpClient.newHttpClient()) {
+            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.minidote.near;
 
 import io.minidote.clock.VectorClock;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -11,6 +12,9 @@ import java.util.function.Function;
 public interface NearGroup {
 
     NearGroup NONE = new NearGroup() {};
+
+    /// The limit of [#afterAllCopies]. A member that takes longer has stalled.
+    Duration WAIT_FOR_ALL = Duration.ofSeconds(3);
 
     /// @param now by `System.nanoTime`; a primary that has not greeted for too long is none
     default NearRole role(long now) {
@@ -36,6 +40,12 @@ public interface NearGroup {
     /// @param isConfirmed gets false if another primary may lack them: the result is unknown
     default void afterCopy(VectorClock clock, Consumer<Boolean> isConfirmed) {
         isConfirmed.accept(true);
+    }
+
+    /// Waits until all present members show the events of a clock. That is for data by which a
+    /// follower decides without its primary.
+    default void afterAllCopies(VectorClock clock, Runnable then) {
+        then.run();
     }
 
     /// Waits for a bounded time until a follower has the writes that its primary has answered.

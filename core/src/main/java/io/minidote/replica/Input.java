@@ -272,8 +272,19 @@ public sealed interface Input {
 
     /// Waits until a number of other members have reported everything that `clock` covers. Answered
     /// with the number that has, at the latest at the deadline.
-    record Acknowledge(CallId id, VectorClock clock, int members, Instant deadline)
-            implements Request {}
+    ///
+    /// @param among the names of the hubs that count; empty for all
+    record Acknowledge(
+            CallId id, VectorClock clock, int members, List<String> among, Instant deadline)
+            implements Request {
+        public Acknowledge {
+            among = List.copyOf(among);
+        }
+
+        public Acknowledge(CallId id, VectorClock clock, int members, Instant deadline) {
+            this(id, clock, members, List.of(), deadline);
+        }
+    }
 
     /// Sets the site of this replica, and the copies that its updates need. Comes with the first
     /// step.

@@ -62,6 +62,18 @@ class AcknowledgementsTest {
     }
 
     @Test
+    void anotherHubDoesNotCountForANamedOne() {
+        b.holdDisk = true;
+        a.step(new Input.Acknowledge(new Asked("at b"), update(), 1, List.of("b"), LATER));
+        cluster.settle();
+        assertThat(a.answer("at b")).isSameAs(Cluster.NOT_YET);
+        b.holdDisk = false;
+        b.persist();
+        cluster.settle();
+        assertThat(a.answer("at b")).isEqualTo(new Response.Acknowledged(1));
+    }
+
+    @Test
     void pastItsDeadlineItIsToldHowManyHave() {
         cluster.isolate("b");
         var clock = update();

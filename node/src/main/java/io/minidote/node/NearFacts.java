@@ -2,14 +2,17 @@ package io.minidote.node;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Eviction;
 import io.minidote.near.Fitness;
 import io.minidote.near.NearMessage;
 import io.minidote.near.host.HostNode;
+import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.state.View;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// A running node as its group sees it.
@@ -60,6 +63,14 @@ record NearFacts(NodeRuntime node, Eviction eviction) implements HostNode {
     @Override
     public boolean isDown(String peer) {
         return node.link.isPresent() && node.link.get().isDown(peer);
+    }
+
+    @Override
+    public void afterCopies(VectorClock clock, List<String> hubs, Duration limit, Runnable then) {
+        RequestQueue.ask(
+                node,
+                _ -> then.run(),
+                id -> new Input.Acknowledge(id, clock, hubs.size(), hubs, node.deadline(limit)));
     }
 
     @Override

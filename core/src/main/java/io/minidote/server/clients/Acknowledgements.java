@@ -29,6 +29,8 @@ public final class Acknowledgements {
     /// @param number ascending in the order of arrival
     private record Waiter(Input.Acknowledge request, long own, long number) {}
 
+    private record Report(String hub, VectorClock clock) {}
+
     private static final Comparator<Waiter> BY_CLOCK =
             Comparator.comparingLong(Waiter::own).thenComparingLong(Waiter::number);
     private static final Comparator<Waiter> BY_DEADLINE =
@@ -106,7 +108,7 @@ public final class Acknowledgements {
         var fulfilled = new ArrayList<Waiter>();
         queues.headMap(reports.size(), true)
                 .forEach((members, queue) -> {
-                    var reached = reports.get(reports.size() - members).get(self);
+                    var reached = reports.get(reports.size() - members).clock().get(self);
                     queue.stream()
                             .takeWhile(waiter -> waiter.own() <= reached)
                             .filter(waiter -> have(reports, waiter.request()) >= members)
@@ -122,7 +124,7 @@ public final class Acknowledgements {
         return !request.deadline().isAfter(time.now());
     }
 
-    private void end(Waiter waiter, List<VectorClock> reports) {
+    private void end(Waiter waiter, List<Report> reports) {
         queues.computeIfPresent(
                 waiter.request().members(),
                 (_, queue) -> {
@@ -141,17 +143,22 @@ public final class Acknowledgements {
     }
 
     /// The reported clocks of the other hubs, ascending by this replica's entry.
-    private List<VectorClock> reports() {
+    private List<Report> reports() {
         var membership = data.published().membership();
         return exchange.peers().stream()
                 .filter(peer ->
                         membership.contains(peer.replica()) && !membership.isEdge(peer.replica()))
-                .map(peer -> membership.completed(peer.clock()))
-                .sorted(Comparator.comparingLong(clock -> clock.get(self)))
+                .map(peer -> new Report(peer.replica().name(), membership.completed(peer.clock())))
+                .sorted(Comparator.comparingLong(report -> report.clock().get(self)))
                 .toList();
     }
 
-    private static int have(List<VectorClock> reports, Input.Acknowledge request) {
-        return (int) reports.stream().filter(clock -> clock.covers(request.clock())).count();
+    private static int have(List<Report> reports, Input.Acknowledge request) {
+        return (int)
+                reports.stream()
+                        .filter(it ->
+                                request.among().isEmpty() || request.among().contains(it.hub()))
+                        .filter(it -> it.clock().covers(request.clock()))
+                        .count();
     }
 }

@@ -165,6 +165,17 @@ public final class NearHost implements NearGroup {
     }
 
     @Override
+    public void afterAllCopies(VectorClock clock, Runnable then) {
+        var here = member;
+        var names = members().stream().map(NearRole.Route::member).toList();
+        if (here == null || names.isEmpty()) {
+            then.run();
+        } else {
+            here.node.afterCopies(clock, names, WAIT_FOR_ALL, then);
+        }
+    }
+
+    @Override
     public void catchUp(Runnable then) {
         var here = member;
         if (here == null) {

@@ -17,6 +17,7 @@ public final class Login extends UserRights {
     private final ClientInfo clientInfo;
 
     private final ReplicaAccess replica;
+    private final Runnable awaitAllCopies;
 
     /// Whether it has logged in, or came when no password was needed. As in Redis, it stays so when
     /// a password is set later.
@@ -28,14 +29,22 @@ public final class Login extends UserRights {
     private volatile boolean isProvisional;
 
     /// @param description of the client, for the log of denials
+    /// @param awaitAllCopies see [#changesUsers]
     public Login(
             ClientInfo clientInfo,
             Users users,
             ReplicaAccess replica,
-            Supplier<String> description) {
+            Supplier<String> description,
+            Runnable awaitAllCopies) {
         super(users, Users.DEFAULT, description);
         this.clientInfo = clientInfo;
         this.replica = replica;
+        this.awaitAllCopies = awaitAllCopies;
+    }
+
+    @Override
+    public void changesUsers() {
+        awaitAllCopies.run();
     }
 
     /// How the client is known as a reader of streams.

@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +75,9 @@ public final class PatientClient {
     private final AtomicInteger unanswered = new AtomicInteger();
     private boolean left;
 
+    /// See [#awaitAllCopies].
+    private volatile boolean needsAllCopies;
+
     /// Whether a retry is scheduled.
     private boolean retries;
 
@@ -109,6 +113,12 @@ public final class PatientClient {
         if (unanswered.get() > 0) {
             replica.endClient(channel);
         }
+    }
+
+    /// Lets the replies to writes wait for all near hubs, until one leaves no request unanswered.
+    /// For a request that is running, on any thread.
+    public void awaitAllCopies() {
+        needsAllCopies = true;
     }
 
     private void ask(Consumer<Response> answer, Question question) {
@@ -162,7 +172,11 @@ public final class PatientClient {
                     if (response instanceof Response.Busy busy && busy.isQueueFull()) {
                         refused[0] = true;
                     } else {
-                        answerAfterCopy(response, next.answer());
+                        answerAfterCopy(
+                                response,
+                                needsAllCopies
+                                        ? afterAllCopies(response, next.answer())
+                                        : next.answer());
                     }
                 };
         unanswered.incrementAndGet();
@@ -172,14 +186,7 @@ public final class PatientClient {
 
     /// A primary answers a write when a follower has it. From any thread.
     private void answerAfterCopy(Response response, Consumer<Response> answer) {
-        var clock =
-                !near.awaitsCopies()
-                        ? null
-                        : switch (response) {
-                            case Response.Updated updated -> updated.clock();
-                            case Response.UpdatedEach each -> each.clock();
-                            default -> null;
-                        };
+        var clock = near.awaitsCopies() ? written(response) : null;
         if (clock == null) {
             answer.accept(response);
         } else {
@@ -192,6 +199,25 @@ public final class PatientClient {
                                             : new Response.Unknown(
                                                     "this node is no longer the primary")));
         }
+    }
+
+    private Consumer<Response> afterAllCopies(Response response, Consumer<Response> answer) {
+        var clock = written(response);
+        if (clock == null) {
+            return answer;
+        }
+        if (unanswered.get() == 0) {
+            needsAllCopies = false;
+        }
+        return result -> near.afterAllCopies(clock, () -> answer.accept(result));
+    }
+
+    private static @Nullable VectorClock written(Response response) {
+        return switch (response) {
+            case Response.Updated updated -> updated.clock();
+            case Response.UpdatedEach each -> each.clock();
+            default -> null;
+        };
     }
 
     private void retryLater() {

@@ -40,9 +40,15 @@ public final class Client {
         this.channel = channel;
         this.connected = connected;
         clientInfo = new ClientInfo(channel, id);
-        login = new Login(clientInfo, door.users(), door.replica(), connected::describe);
         replyMode = new ReplyMode(clientInfo);
         replica = new PatientClient(door.replica(), door.near(), door.line(), channel, proceed);
+        login =
+                new Login(
+                        clientInfo,
+                        door.users(),
+                        door.replica(),
+                        connected::describe,
+                        replica::awaitAllCopies);
         wake = new Wakeup(channel.eventLoop(), proceed);
     }
 

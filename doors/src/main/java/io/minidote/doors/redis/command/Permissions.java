@@ -36,6 +36,10 @@ public interface Permissions {
     /// The user as some data has it; nothing if it has been deleted.
     Optional<User> in(UserData data);
 
+    /// Notes that the running request changes users. Its reply then waits for all near hubs,
+    /// because each admits clients by its own data.
+    default void changesUsers() {}
+
     /// How the client is known as a reader of streams.
     String nameAsReader();
 }

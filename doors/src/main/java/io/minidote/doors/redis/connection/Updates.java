@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// connection's event loop.
 public final class Updates {
 
-    /// A near hub that takes longer has stalled. It catches up before it serves again.
-    private static final Duration WAIT_FOR_NEAR_HUBS = Duration.ofSeconds(3);
-
     private final Client client;
     private final Incoming incoming;
     private final ReplyQueue replyQueue;
@@ -214,25 +211,17 @@ public final class Updates {
 
     // --- single requests
 
-    /// An update that is answered when all present near hubs show it. That is for data by which a
-    /// follower decides without its primary.
+    /// An update that is answered when all present near hubs show it.
     void updateAtNearHubs(Intent intent) {
         var waiting = waiting(this::updated);
         replyQueue.add(waiting);
-        ask(List.of(), intent, waiting, response -> afterNearHubs(response, waiting));
-    }
-
-    /// From any thread.
-    private void afterNearHubs(Response response, Consumer<Response> answer) {
-        var hubs = client.door().near().members().size();
-        if (hubs > 0 && response instanceof Response.Updated(var clock, _)) {
-            var deadline = Instant.now().plus(WAIT_FOR_NEAR_HUBS);
-            client.door()
-                    .replica()
-                    .acknowledged(clock, hubs, deadline, _ -> answer.accept(response));
-        } else {
-            answer.accept(response);
-        }
+        ask(
+                List.of(),
+                intent.instead(writing -> {
+                    client.login().changesUsers();
+                    return intent.on(writing);
+                }),
+                waiting);
     }
 
     /// Runs an update once if `kept` has a request id.
@@ -295,19 +284,10 @@ public final class Updates {
 
     /// @param calls the call of the intent, if it has one
     private void ask(List<WriterCall> calls, Intent intent, Pending.Waiting<Response> waiting) {
-        ask(calls, intent, waiting, waiting);
-    }
-
-    /// @param local passes a response of this node's replica on to `waiting`
-    private void ask(
-            List<WriterCall> calls,
-            Intent intent,
-            Pending.Waiting<Response> waiting,
-            Consumer<Response> local) {
         var metered = replyQueue.metered(own(intent));
         var forwarding = strong();
         if (forwarding == null || !forwarding.offer(calls, metered, waiting)) {
-            client.replica().update(session.seen(), deadline(), metered, local);
+            client.replica().update(session.seen(), deadline(), metered, waiting);
             flushUpdates.run();
         }
     }

@@ -8,6 +8,7 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Keys;
+import io.minidote.doors.redis.command.Permissions;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
@@ -113,6 +114,7 @@ public final class AclCommands {
         if (names.contains(Users.DEFAULT)) {
             return Answer.error("The 'default' user cannot be removed");
         }
+        request.login().ifPresent(Permissions::changesUsers);
         return Answer.number(
                 names.stream()
                         .filter(name -> DoorContext.of(request).users().delete(writing, name))
