@@ -19,7 +19,7 @@ class DemoTest {
         var said = Said.by("demo", "--updates", "1000", "--keep");
         assertThat(said.exitCode()).as(said.toString()).isEqualTo(0);
         assertThat(said.out().lines().filter(line -> line.startsWith("✓"))).hasSize(13);
-        assertThat(said.out()).contains("all 13 held");
+        assertThat(said.out()).contains("✓ 1. near nodes grant a lock once", "all 13 held");
 
         var kept = said.out().lines().filter(line -> line.startsWith(KEPT)).findFirst();
         var folder = Path.of(kept.orElseThrow().substring(KEPT.length()));

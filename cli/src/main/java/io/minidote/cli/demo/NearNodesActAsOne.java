@@ -9,7 +9,7 @@ record NearNodesActAsOne() implements Finding {
 
     @Override
     public String claim() {
-        return "near nodes act as one Redis, without any setting";
+        return "near nodes grant a lock once, without strong keys or any setting";
     }
 
     @Override
