@@ -23,9 +23,11 @@ class NearFaultsTest {
 
     @TempDir private Path folder;
 
+    /// A hand-over gets a quarter of `shutdown.timeout`, and a busy machine may need more than the
+    /// default.
     @Test
     void clientsOfOtherNodesNoticeNoStopOrLeaveOfThePrimary() throws Exception {
-        try (var hubs = NearHubs.serving(folder)) {
+        try (var hubs = NearHubs.serving(folder, Map.of("shutdown.timeout", "1 min"))) {
             var stopping = hubs.primary();
             try (var _ = new NearTraffic(hubs, "one", (stopping + 1) % 3);
                     var _ = new NearTraffic(hubs, "other", (stopping + 2) % 3)) {
@@ -90,6 +92,7 @@ class NearFaultsTest {
                 for (var writer : writers) {
                     assertThat(writer.get()).isEqualTo("closed");
                 }
+                hubs.primaryOf(1, 2); // until then, node 2 may relay to the dead process
                 assertThat(Long.parseLong(hubs.ask(2, "GET n")))
                         .isBetween(acknowledged.get(), acknowledged.get() + writers.size());
             } finally {

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
@@ -41,7 +42,7 @@ class NearGroupTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        hubs = NearHubs.serving(folder);
+        hubs = NearHubs.serving(folder, Map.of());
         hubs.client(FOLLOWER)
                 .check("CONFIG SET proto-max-bulk-len 8mb", "+OK"); // as at a bare door
     }
@@ -56,6 +57,7 @@ class NearGroupTest {
     @AfterEach
     void disconnect() throws IOException {
         hubs.closeClients();
+        hubs.restoreFollower();
     }
 
     @Nested
@@ -96,7 +98,7 @@ class NearGroupTest {
         there.check("INCR cuts", ":2");
         here.check("INCR cuts", ":3");
         assertThat(hubs.primary()).isEqualTo(primary);
-        assertThat(hubs.status(far).via()).contains(NearHubs.name(middle));
+        eventually(() -> assertThat(hubs.status(far).via()).contains(NearHubs.name(middle)));
 
         there.check("INCR cuts", ":4");
         assertThat(operator.ask("MINIDOTE.ADMIN cut " + NearHubs.name(middle))).contains("cut off");
@@ -105,6 +107,7 @@ class NearGroupTest {
 
         assertThat(operator.ask("MINIDOTE.ADMIN heal all")).doesNotStartWith("-");
         assertThat(hubs.primary()).isEqualTo(primary);
+        eventually(() -> assertThat(here.ask("GET cuts")).isEqualTo("6"));
         here.check("INCR cuts", ":7");
         there.check("INCR cuts", ":8");
     }
@@ -181,11 +184,11 @@ class NearGroupTest {
         var busy = hubs.primary();
         var other = hubs.otherFollower();
         hubs.client(FOLLOWER).check("INCR busy", ":1");
+        int successor;
         try (var _ = hubs.occupyWriter(busy)) {
-            eventually(() ->
-                    assertThat(hubs.status(FOLLOWER).primary()).contains(NearHubs.name(other)));
+            successor = hubs.primaryOf(other, FOLLOWER);
             hubs.client(FOLLOWER).check("INCR busy", ":2");
         }
-        assertThat(hubs.primary()).isEqualTo(other);
+        assertThat(hubs.primary()).isEqualTo(successor);
     }
 }

@@ -41,19 +41,25 @@ final class NearHubs implements AutoCloseable {
     }
 
     /// Starts all nodes. The primary is not [#FOLLOWER].
-    static NearHubs serving(Path folder) throws IOException {
-        var hubs = new NearHubs(folder, Map.of());
+    static NearHubs serving(Path folder, Map<String, String> settings) throws IOException {
+        var hubs = new NearHubs(folder, settings);
         try {
             for (var node = 0; node < 3; node++) {
                 hubs.start(node);
             }
-            if (hubs.primary() == FOLLOWER) {
-                hubs.handOver();
-            }
+            hubs.restoreFollower();
             return hubs;
         } catch (IOException | RuntimeException failed) {
             hubs.close();
             throw failed;
+        }
+    }
+
+    /// Makes another node than [#FOLLOWER] the primary. That one is preferred while the others have
+    /// just started or stalled.
+    void restoreFollower() throws IOException {
+        if (primary() == FOLLOWER) {
+            handOver();
         }
     }
 

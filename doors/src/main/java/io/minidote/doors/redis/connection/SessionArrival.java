@@ -20,9 +20,6 @@ final class SessionArrival {
     /// node that lags.
     private static final Duration BRIEFLY = Duration.ofMillis(200);
 
-    /// The time for the connection that gets a session's invalidations to arrive, too.
-    private static final Duration REDIRECTION = Duration.ofSeconds(1);
-
     private static final CompletableFuture<Boolean> COVERED =
             CompletableFuture.completedFuture(true);
 
@@ -94,7 +91,9 @@ final class SessionArrival {
         if (parts.resumeTracking(session)) {
             return Progress.HAS_ARRIVED;
         }
-        return now - beganAt < REDIRECTION.toNanos() ? Progress.WAITS : Progress.HAS_FAILED;
+        // The connection that gets its invalidations may wait this long for its own clock.
+        var patience = client.door().options().sessionTimeout();
+        return now - beganAt < patience.toNanos() ? Progress.WAITS : Progress.HAS_FAILED;
     }
 
     /// Whether the views of this node show all that the session has seen.

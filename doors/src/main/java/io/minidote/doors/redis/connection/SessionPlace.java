@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Trait;
+import io.minidote.near.Election;
 import io.minidote.near.NearRole;
 import io.minidote.near.NearRole.Kind;
 import io.minidote.replica.ReplicaAccess;
@@ -13,8 +14,9 @@ import java.util.function.BooleanSupplier;
 /// Runs on the connection's event loop.
 final class SessionPlace {
 
-    /// The time for a primary that has become read-only to hand over. Its guests wait meanwhile.
-    private static final Duration HAND_OVER = Duration.ofSeconds(1);
+    /// The time for a primary that has become read-only to hand over. Its guests wait meanwhile. An
+    /// election that stands still for longer ends its claim anyway.
+    private static final Duration HAND_OVER = Duration.ofNanos(Election.LEASE);
 
     private static final NearRole TAKES_SESSIONS = NearRole.of(Kind.GATHERING);
 
