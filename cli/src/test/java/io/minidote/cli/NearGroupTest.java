@@ -63,7 +63,7 @@ class NearGroupTest {
     @Nested
     class Relays extends NearRelays {
         Relays() {
-            super(hubs);
+            super(NearGroupTest.hubs);
         }
     }
 
@@ -72,14 +72,14 @@ class NearGroupTest {
     @Order(Integer.MAX_VALUE)
     class HandOvers extends NearHandOvers {
         HandOvers() {
-            super(hubs);
+            super(NearGroupTest.hubs);
         }
     }
 
     @Nested
     class Applications extends NearApplications {
         Applications() {
-            super(hubs);
+            super(NearGroupTest.hubs);
         }
     }
 

@@ -19,26 +19,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The sessions of a follower continue when the primary changes.
-abstract class NearHandOvers {
+abstract class NearHandOvers extends NearClients {
 
     private static final Path CONVERSATIONS = Path.of("../doors/src/test/conversations/redis");
 
     private static final String REQUEST = "[a-z]*> .*";
 
-    private final NearHubs hubs;
-
-    private InlineClient one;
-    private InlineClient other;
-
     NearHandOvers(NearHubs hubs) {
-        this.hubs = hubs;
+        super(hubs);
+    }
+
+    /// The other follower becomes the primary.
+    @Override
+    int otherNode() {
+        return FOLLOWER;
     }
 
     @BeforeEach
-    void connect() throws IOException {
-        one = hubs.client(FOLLOWER);
-        other = hubs.client(FOLLOWER);
-        other.check("FLUSHALL", "+OK");
+    void deleteUser() throws IOException {
         assertThat(other.ask("ACL DELUSER shop")).startsWith(":"); // of an earlier conversation
     }
 

@@ -19,26 +19,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients of near hubs get the replies of one Redis, at whichever node they are.
-abstract class NearRelays {
+abstract class NearRelays extends NearClients {
 
-    private final NearHubs hubs;
-
-    /// Clients at the two followers, and at the primary.
-    private InlineClient one;
-
-    private InlineClient other;
+    /// A client at the primary.
     private InlineClient direct;
 
     NearRelays(NearHubs hubs) {
-        this.hubs = hubs;
+        super(hubs);
+    }
+
+    @Override
+    int otherNode() {
+        return hubs.otherFollower();
     }
 
     @BeforeEach
-    void connect() throws IOException {
-        one = hubs.client(FOLLOWER);
-        other = hubs.client(hubs.otherFollower());
+    void connectToPrimary() throws IOException {
         direct = hubs.client(hubs.primary());
-        direct.check("FLUSHALL", "+OK");
     }
 
     private long updatesOf(int node) {
