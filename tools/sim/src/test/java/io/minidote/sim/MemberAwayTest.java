@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
@@ -26,6 +27,7 @@ import io.minidote.sim.workload.Mortal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -66,12 +68,16 @@ class MemberAwayTest {
 
     /// The cluster `seed` makes, in which nothing else breaks.
     private static void run(long seed, Subject.Maker maker, Clients clients) {
+        run(seed, 3, maker, clients);
+    }
+
+    private static void run(long seed, int replicas, Subject.Maker maker, Clients clients) {
         var chance = new Chance(seed);
         var checkers = new ArrayList<>(Checkers.all());
         checkers.add(new SessionsStayFew());
         var run = new Run(checkers, Setup.PLAIN);
         var network = new Network(run, chance.split(), chance.split(), maker);
-        var nodes = new Nodes(3, run, network, chance.split(), maker);
+        var nodes = new Nodes(replicas, run, network, chance.split(), maker);
         nodes.forEach(node -> run.agenda.in(0, node::start));
         run.agenda.in(BEGIN, () -> network.cutOff("c"));
         clients.schedule(nodes, run, chance);
@@ -150,6 +156,78 @@ class MemberAwayTest {
     @Test
     void aKeyStaysThatTheAbsentMemberHasMadePersist() {
         assertThatCode(() -> persistAtTheAbsentMember(Subject::real)).doesNotThrowAnyException();
+    }
+
+    /// Beside the absent c, a does not reach d, and b reaches both. d gets a new key of a, and
+    /// makes it persist in time. Its reports reach b, but its updates don't.
+    private static void persistBehindAnotherMember(Subject.Maker maker) {
+        var key = new Mortal(Mortal.Kind.KEY, 0);
+        var due = DriftingClock.BEGINNING.plusNanos((BEGIN + END) / 2 * 1_000);
+        var life = key.say(new Expiry.Operation.ExpireAt(due.toEpochMilli()));
+        var create = Change.all(List.of(key.add(Bytes.of("x")), life));
+        var persist = Change.all(List.of(key.say(new Expiry.Operation.Persist())));
+        run(
+                1,
+                4,
+                maker,
+                (nodes, run, _) -> {
+                    var network = nodes.iterator().next().network();
+                    run.agenda.in(BEGIN, () -> network.cut("a", "d"));
+                    // Once its time has moved on, a sends nothing to the silent members.
+                    run.agenda.in(BEGIN + SECOND, () -> write(nodes, run, 0, Bytes.of("first")));
+                    run.agenda.in(BEGIN + 2 * SECOND, () -> ask(nodes, 0, create));
+                    run.agenda.in(
+                            BEGIN + 4 * SECOND,
+                            () -> {
+                                network.withhold(sent -> hasUpdatesOf("d", sent));
+                                ask(nodes, 3, persist);
+                            });
+                });
+    }
+
+    private static boolean hasUpdatesOf(String node, Envelope sent) {
+        return sent.from().name().equals(node)
+                && (sent.message() instanceof PeerMessage.Updates
+                        || sent.message() instanceof PeerMessage.Brief);
+    }
+
+    @Test
+    void aKeyStaysThatAMemberBehindAnotherOneHasMadePersist() {
+        assertThatCode(() -> persistBehindAnotherMember(Subject::real)).doesNotThrowAnyException();
+    }
+
+    /// Its replicas assume that their peers hear no other members than they do.
+    @Test
+    void theModelNoticesARemovalByMembersThatHearAnotherOne() {
+        var broken =
+                BrokenReplicas.breaking(real ->
+                        new BrokenReplicas.Broken(real) {
+                            @Override
+                            Input input(Input input) {
+                                return withoutHeardMembers(input);
+                            }
+                        });
+        assertThatThrownBy(() -> persistBehindAnotherMember(broken))
+                .isInstanceOf(PromiseBroken.class)
+                .hasMessageContainingAll("right values", "removes mortal/0");
+    }
+
+    private static Input withoutHeardMembers(Input input) {
+        if (input
+                instanceof
+                Input.Received(Envelope(var from, var cluster, PeerMessage.Contacts it))) {
+            var contacts =
+                    new PeerMessage.Contacts(
+                            it.clock(),
+                            it.floor(),
+                            it.time(),
+                            new TreeSet<>(),
+                            it.given(),
+                            it.reached(),
+                            it.asks());
+            return new Input.Received(new Envelope(from, cluster, contacts));
+        }
+        return input;
     }
 
     /// A set lives for a day. c starts alone and two days ahead, and adds to it.
