@@ -118,6 +118,11 @@ final class Network {
                                                 .ifPresent(node -> node.hint(input))));
     }
 
+    /// The round trip of an idle slow link; 0 without such links.
+    long slowRoundTripMicros() {
+        return slowLinks.map(SlowLinks::roundTripMicros).orElse(0L);
+    }
+
     void add(SimulatedNode node) {
         nodes.put(node.name(), node);
         var outgoing = new LinkedHashMap<String, Direction>();

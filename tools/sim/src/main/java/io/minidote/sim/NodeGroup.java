@@ -29,6 +29,9 @@ final class NodeGroup implements Group.Host {
     /// The timers of the library run this much faster, like those of the replica.
     private static final int SPEED = 10;
 
+    /// Voters with this round trip, 1.5 s by these timers, may take each other for lost.
+    static final long LONG_ROUND_TRIP_MICROS = 1_500_000 / SPEED;
+
     /// `strong.timeout`.
     static final Duration TIMEOUT = Duration.ofMillis(700);
 

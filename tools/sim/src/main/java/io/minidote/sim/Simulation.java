@@ -342,7 +342,8 @@ public final class Simulation {
     private boolean heal() {
         if (faultInjector.hasLeftChain()) {
             if (quiet.awaitInChain(network)) {
-                strongOperator.ifPresent(it -> it.awaitDecisionsInChain(pace));
+                strongOperator.ifPresent(
+                        it -> it.awaitDecisionsInChain(pace, network.slowRoundTripMicros()));
             }
             network.healAll();
         }

@@ -50,6 +50,10 @@ final class SlowLinks {
         }
     }
 
+    long roundTripMicros() {
+        return 2 * delayMicros;
+    }
+
     /// @param arrive runs when the whole message has arrived
     void carry(String from, String to, Envelope envelope, int length, Runnable arrive) {
         Runnable passed =

@@ -144,7 +144,9 @@ final class StrongOperator {
     /// A group that has begun must decide in a chain, too. The way to the far end may be longer
     /// than `strong.timeout`, so a node needs no answer if it has got a later decision. A member
     /// can't know the data of all others there, so it may have no advice.
-    void awaitDecisionsInChain(Pace pace) {
+    ///
+    /// The round trips of slow links may add up to more than voters allow.
+    void awaitDecisionsInChain(Pace pace, long roundTripMicros) {
         var node = chance.pick(nodes.hubs());
         if (!servesInChain(node) || hasLostMajority(node)) {
             return;
@@ -164,7 +166,10 @@ final class StrongOperator {
             waiting.forEach(this::readNewest);
             pace.runFor(AGAIN_MICROS);
         }
-        run.tell(new Event.GroupStuck(group, hasLostMajority(node), List.of()));
+        var isTooLong =
+                (nodes.hubs().size() - 1) * roundTripMicros >= NodeGroup.LONG_ROUND_TRIP_MICROS
+                        && run.setup.engine() == Groups.Engine.LIBRARY;
+        run.tell(new Event.GroupStuck(group, isTooLong || hasLostMajority(node), List.of()));
     }
 
     /// @param isHopeless ends the wait early

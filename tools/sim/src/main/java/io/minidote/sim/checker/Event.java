@@ -432,7 +432,8 @@ public sealed interface Event {
 
     /// The group of strong keys has not answered for long, although the faults have stopped.
     ///
-    /// @param isExcused whether a majority of its voters was lost or forgotten
+    /// @param isExcused whether a majority of its voters was lost or forgotten, or the round trip
+    ///   of a chain is too long for voters
     /// @param withoutAdvice the members that should have advised a restart, and have not
     record GroupStuck(ReplicaId group, boolean isExcused, List<ReplicaId> withoutAdvice)
             implements Event {}
