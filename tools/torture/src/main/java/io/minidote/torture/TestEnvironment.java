@@ -90,6 +90,9 @@ final class TestEnvironment implements AutoCloseable {
         }
         if (!options.near()) {
             settings.put("peer.near", "off");
+        } else if (options.roundTrip().isPositive()) {
+            // Neighbours pass the relays too, which takes milliseconds on a busy machine.
+            settings.put("peer.near", options.roundTrip().toMillis() / 2 + "ms");
         }
         var network =
                 machine.can(Ability.NETWORKS)
