@@ -89,6 +89,24 @@ class EdgeBehindNatTest {
         assertThat(network.callers(PEER_PORT)).isEqualTo(callers);
     }
 
+    @Test
+    @OnlyLong
+    void anUplinkHoldsOnAPathThatDropsLargePackets() throws Exception {
+        startBoth();
+        network.narrow(1_280);
+
+        hub("SET", "note", "h".repeat(50_000));
+        soon(() -> assertThat(edge("STRLEN", "note")).isEqualTo("50000"));
+        var callers = network.callers(PEER_PORT);
+        edge("SET", "note", "e".repeat(60_000));
+        soon(() -> assertThat(hub("STRLEN", "note")).isEqualTo("60000"));
+
+        assertThat(network.callers(PEER_PORT)).containsAnyElementsOf(callers);
+        assertThat(folder.resolve("shop0.log"))
+                .content()
+                .contains("may drop large packets, so this edge now uses TCP segments of 1200");
+    }
+
     private void startBoth() throws IOException {
         start("a", NatNetwork.HUB, new Surroundings(Space.CENTRE.prefix()));
         startEdge();
@@ -135,7 +153,7 @@ class EdgeBehindNatTest {
         var tls = folder.resolve("tls").resolve(name);
         var settings = new ArrayList<>(List.of(flags));
         settings.add(NodeProcess.NOT_NEAR);
-        settings.add("--edge-grants=shop write stock");
+        settings.add("--edge-grants=shop write stock write note");
         settings.add("--peer-tls-certificate=" + tls.resolve("node.pem"));
         settings.add("--peer-tls-key=" + tls.resolve("node.key"));
         settings.add("--peer-tls-ca=" + tls.resolve("ca.pem"));
@@ -161,7 +179,7 @@ class EdgeBehindNatTest {
     }
 
     private static void soon(ThrowingRunnable check) {
-        await().atMost(Duration.ofMinutes(2))
+        await().atMost(Duration.ofMinutes(3))
                 .pollInterval(Duration.ofMillis(250))
                 .untilAsserted(check);
     }

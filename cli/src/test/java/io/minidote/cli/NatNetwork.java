@@ -99,6 +99,15 @@ final class NatNetwork implements AutoCloseable {
         Space.ROUTER.ip("address add %s/24 dev wan".formatted(address));
     }
 
+    /// Lets the router drop larger packets in both directions, without telling their senders.
+    void narrow(int bytes) throws IOException {
+        Space.ROUTER.run(
+                "nft",
+                "add chain ip router mute { type filter hook output priority filter; policy drop; }");
+        Space.ROUTER.ip("route change 192.168.1.0/24 dev lan mtu lock " + bytes);
+        Space.ROUTER.ip("route change 203.0.113.0/24 dev wan mtu lock " + bytes);
+    }
+
     /// The addresses from which the data centre has connections at a port.
     List<String> callers(int port) throws IOException {
         var lines =

@@ -50,13 +50,6 @@ final class Uplink implements Runnable {
     private static final String EARLIER_RELEASE =
             "it speaks version %d of the peer protocol".formatted(LinkFrame.EDGE_VERSION);
 
-    /// Small packets pass such a path, so each connection opens, and stalls at its first large one.
-    private static final String LARGE_PACKETS =
-            "the path may drop large packets: lower the MTU of this device, clamp the MSS at its router, or set net.ipv4.tcp_mtu_probing=1 here and at the hubs";
-
-    /// The number of uplinks in a row that stall soon, after which the log suspects the path.
-    private static final int SUSPICIOUS_STALLS = 3;
-
     private enum Outcome {
         /// The next address is worth a call.
         PASSED,
@@ -92,7 +85,7 @@ final class Uplink implements Runnable {
 
     private long offlineSince = System.nanoTime();
 
-    private int stalls;
+    private final NarrowPath path = new NarrowPath();
 
     /// Whether this round repeats the one before.
     private boolean isRepetition;
@@ -246,8 +239,11 @@ final class Uplink implements Runnable {
                     candidate,
                     broken,
                     hasStalled
-                            ? ": the connection opens, so the hub hangs, or " + LARGE_PACKETS
+                            ? ": the connection opens, so the hub hangs, or " + NarrowPath.CAUSE
                             : "");
+            if (hasStalled) {
+                path.stalled();
+            }
             return Outcome.PASSED;
         } finally {
             out.abandon();
@@ -262,7 +258,11 @@ final class Uplink implements Runnable {
     }
 
     private PeerClient client(Candidate candidate, InetAddress address, LinkFrame.Way way) {
-        return new PeerClient(self, address, candidate.place(), way, connectLimit);
+        var client = new PeerClient(self, address, candidate.place(), way, connectLimit);
+        path.segmentBytes()
+                .ifPresent(bytes ->
+                        client.socketFactory(new SegmentLimit(client.socketFactory(), bytes)));
+        return client;
     }
 
     private Introduction introduce(PeerClient line, String to) throws Exception {
@@ -334,11 +334,15 @@ final class Uplink implements Runnable {
         }
     }
 
+    /// If only the hub's messages stall, the hub ends the uplink, and not before a receipt is due.
     private void countStall(boolean wasLost, long nanos) {
-        var isEarly = nanos < 2 * self.options().edgePace().silence().toNanos();
-        stalls = wasLost && isEarly ? stalls + 1 : 0;
-        if (stalls == SUSPICIOUS_STALLS) {
-            LOG.warn("{} uplinks in a row have opened and then stalled; {}", stalls, LARGE_PACKETS);
+        var pace = self.options().edgePace();
+        if (!isClosed
+                && nanos < 2 * pace.silence().toNanos()
+                && (wasLost || nanos >= pace.receipt().toNanos())) {
+            path.stalled();
+        } else {
+            path.held();
         }
     }
 
