@@ -81,10 +81,14 @@ class VictimsTest {
                 };
         var victims = new Victims(eviction, data, 1);
         var chosen = new ArrayList<Location>();
-        for (var i = 0; i < 10; i++) {
-            chosen.addAll(victims.choose(1, HybridTime.ZERO, (key, _) -> !chosen.contains(key)));
+        try {
+            for (var i = 0; i < 10; i++) {
+                chosen.addAll(
+                        victims.choose(1, HybridTime.ZERO, (key, _) -> !chosen.contains(key)));
+            }
+        } finally {
+            Reference.reachabilityFence(older);
         }
-        Reference.reachabilityFence(older);
         return chosen;
     }
 
