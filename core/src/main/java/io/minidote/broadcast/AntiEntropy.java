@@ -5,8 +5,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// *Push*: this replica streams to each connected peer the origins that the peer wants, from the
 /// last transaction that it has reported. Unless the peer has [SiteRoutes], that is only this
-/// replica. Recent transactions come from memory, older ones from the log. A window limits the
-/// unacknowledged bytes. Catching up and steady state are the same code. *Pull*: transactions of an
-/// origin that does not send them itself are requested from one peer that has them, so updates also
-/// travel through third replicas; see [Puller].
+/// replica. This class opens and closes these feeds, and the [Pusher] sends them. Catching up and
+/// steady state are the same code. *Pull*: transactions of an origin that does not send them itself
+/// are requested from one peer that has them, so updates also travel through third replicas; see
+/// [Puller] and [PullAnswers].
 ///
 /// A hub also pushes the origins of which it is the carrier; see [EdgeRoutes].
 ///
@@ -78,14 +76,13 @@ public final class AntiEntropy {
             long unsent,
             Optional<Duration> reportedAgo) {}
 
-    /// Maximum origins that one peer may pull at a time; it requests the others later.
-    private static final int MOST_PULLS = 4;
-
     private final ReplicaId self;
     private final ExchangeLimits limits;
     private final SentBounds sentBounds;
     private final Transit transit;
     private final Out out;
+    private final Pusher pusher;
+    private final PullAnswers answers;
     private final Puller puller;
     private final Map<ReplicaId, PeerExchange> peers = new TreeMap<>();
 
@@ -96,22 +93,10 @@ public final class AntiEntropy {
     private final SiteRoutes routes;
     private final EdgeRoutes edges;
     private final Detours detours;
-    private final Tails tails = new Tails();
     private boolean savesMemory;
 
     /// Whether this hub has a connected edge, or has not logged all frames since it had one.
     private boolean isCarrier;
-
-    /// The last event of this replica that may be sent.
-    private long persisted;
-
-    /// Own events after this one go only to [#exempt].
-    private long withheldAfter = Long.MAX_VALUE;
-
-    private String exempt = "";
-
-    /// The events that can be read from the log, unless they are pruned.
-    private VectorClock logged = VectorClock.EMPTY;
 
     private Instant now = Instant.MIN;
 
@@ -126,11 +111,12 @@ public final class AntiEntropy {
             Predicate<ReplicaId> waits,
             Out out) {
         this.self = self;
-        this.persisted = persisted;
         this.limits = limits;
         this.sentBounds = sentBounds;
         this.transit = transit;
         this.out = out;
+        pusher = new Pusher(self, persisted, limits, peers, sentBounds, transit, out);
+        answers = new PullAnswers(limits, sentBounds, transit, out);
         routes = new SiteRoutes(self, limits, peers, transit, waits);
         edges = routes.edges();
         puller = new Puller(self, peers, routes, transit, waits, out);
@@ -161,7 +147,7 @@ public final class AntiEntropy {
                 peer.contact.isConnected(),
                 peer.clock.orElse(VectorClock.EMPTY),
                 own == null ? 0 : own.inFlightBytes,
-                own == null ? 0 : own.unsent(persisted),
+                own == null ? 0 : pusher.unsent(own),
                 Optional.ofNullable(peer.contact.reportedAt())
                         .map(at -> Duration.between(at, now)));
     }
@@ -208,7 +194,7 @@ public final class AntiEntropy {
         detours.remove(replica);
         if (!replica.equals(self)) {
             peers.values().forEach(peer -> peer.feeds.remove(replica));
-            tails.dropUpTo(replica, Long.MAX_VALUE);
+            pusher.drop(replica);
         }
         feeds = null;
         puller.cancel(replica);
@@ -244,7 +230,7 @@ public final class AntiEntropy {
                     follow(peer, Routing.NONE);
                 }
                 for (var feed : peer.feeds.values()) {
-                    rewind(feed);
+                    pusher.rewind(feed);
                     feed.window = limits.windowBytes();
                 }
                 puller.cancel(peer.id);
@@ -259,7 +245,7 @@ public final class AntiEntropy {
         puller.removed();
         puller.cancel(edge);
         sentBounds.remove(edge);
-        tails.origins().forEach(this::dropAcknowledged);
+        pusher.dropAcknowledged();
     }
 
     /// The link has lost a backlog for this peer, except perhaps a begun message.
@@ -284,53 +270,42 @@ public final class AntiEntropy {
 
     private void continueAt(PeerExchange peer, VectorClock taken) {
         peer.taken = taken;
-        peer.feeds.values().forEach(this::rewind);
+        peer.feeds.values().forEach(pusher::rewind);
     }
 
     /// A transaction of this replica is on disk, and may be sent.
     public void persisted(OwnFrame own) {
-        persisted = own.whole().last();
-        if (peers.isEmpty()) {
-            return; // a later peer gets it from the log
-        }
-        keep(own);
+        pusher.persisted(own);
     }
 
     /// The same, but only one peer gets it before [#endWithholding].
     public void persistedFor(String peer, OwnFrame own) {
-        withheldAfter = Math.min(withheldAfter, persisted);
-        exempt = peer;
-        persisted(own);
+        pusher.persistedFor(peer, own);
     }
 
     /// @return whether any transaction was withheld
     public boolean endWithholding() {
-        var wasWithheld = withheldAfter != Long.MAX_VALUE;
-        withheldAfter = Long.MAX_VALUE;
-        return wasWithheld;
+        return pusher.endWithholding();
     }
 
     /// A transaction of another origin was taken in. It is forwarded before it is delivered:
     /// otherwise two entries would wait for each other at each dependency between their origins.
     public void taken(Frame frame) {
-        if (routes.arrived(frame) || isCarrier || needed(frame.first().replica()) < frame.last()) {
-            keep(OwnFrame.of(frame));
+        if (routes.arrived(frame)
+                || isCarrier
+                || pusher.needed(frame.first().replica()) < frame.last()) {
+            pusher.keep(OwnFrame.of(frame));
         }
-    }
-
-    private void keep(OwnFrame frame) {
-        tails.add(frame);
-        tails.trim(limits.tailBytes());
     }
 
     /// These events are on disk.
     public void published(VectorClock clock) {
-        var before = logged;
-        logged = clock;
+        var before = pusher.logged();
+        pusher.published(clock);
         if (before != clock && isCarrier) {
             var news = before.lacking(clock);
             peers.values().forEach(peer -> carry(peer, news));
-            news.forEach((origin, _) -> dropAcknowledged(origin));
+            news.forEach((origin, _) -> pusher.dropAcknowledged(origin));
         }
     }
 
@@ -358,39 +333,14 @@ public final class AntiEntropy {
     }
 
     public long tailBytes() {
-        return tails.bytes();
-    }
-
-    /// The last event of an origin that all its subscribers have.
-    private long needed(ReplicaId origin) {
-        var everywhere = Long.MAX_VALUE;
-        for (var peer : peers.values()) {
-            var feed = peer.feeds.get(origin);
-            everywhere = feed == null ? everywhere : Math.min(everywhere, feed.acknowledged);
-        }
-        return everywhere;
-    }
-
-    /// The last event of an origin that may be sent from the log.
-    private long available(ReplicaId origin) {
-        return origin.equals(self) ? persisted : logged.get(origin);
-    }
-
-    private void dropAcknowledged(ReplicaId origin) {
-        tails.dropUpTo(origin, Math.min(available(origin), needed(origin)));
-    }
-
-    /// Continues after the last event that the peer is known to have.
-    private void rewind(PeerFeed feed) {
-        var last = Math.max(feed.acknowledged, feed.peer.taken.get(feed.origin));
-        feed.continueAfter(last, persisted, now);
+        return pusher.tailBytes();
     }
 
     /// Sends to each peer as many transactions as its windows allow.
     public void pump() {
-        feeds().forEach(this::pump);
+        feeds().forEach(pusher::pump);
         if (savesMemory) {
-            tails.trim(limits.messageBytes());
+            pusher.saveMemory();
         }
     }
 
@@ -400,8 +350,8 @@ public final class AntiEntropy {
     /// @param isAwaited whether a client waits for transactions of peers
     public void reviewRoutes(Supplier<VectorClock> taken, boolean isAwaited) {
         if (routes.isDue()) {
-            routes.review(taken.get(), logged, puller.known(), isAwaited);
-            tails.origins().forEach(this::dropAcknowledged);
+            routes.review(taken.get(), pusher.logged(), puller.known(), isAwaited);
+            pusher.dropAcknowledged();
         }
     }
 
@@ -426,15 +376,15 @@ public final class AntiEntropy {
         }
         peer.hasRoutes = routing.isPresent();
         if (edges.hasCarriers()) {
-            carry(peer, peer.clock.get().lacking(logged));
+            carry(peer, peer.clock.get().lacking(pusher.logged()));
         }
         if (peer.feeds.values().removeIf(feed -> !out.gives(from, feed.origin))) {
             feeds = null;
         }
-        peer.feeds.values().forEach(feed -> acknowledge(feed, first));
+        peer.feeds.values().forEach(feed -> pusher.acknowledge(feed, first));
         if (peer.feeds.values().removeIf(feed -> feed.acknowledged >= feed.limit)) {
             feeds = null;
-            tails.origins().forEach(this::dropAcknowledged);
+            pusher.dropAcknowledged();
         }
     }
 
@@ -451,7 +401,7 @@ public final class AntiEntropy {
     private void follow(PeerExchange peer, Routing routing) {
         peer.routing = routing;
         subscribe(peer, edges.allowed(peer.id, routing.wanted()));
-        tails.origins().forEach(this::dropAcknowledged);
+        pusher.dropAcknowledged();
         routes.reviewSoon();
     }
 
@@ -467,7 +417,7 @@ public final class AntiEntropy {
     private PeerFeed open(PeerExchange peer, ReplicaId origin) {
         var feed = new PeerFeed(peer, origin, limits.windowBytes());
         feed.acknowledge(peer.has(origin));
-        rewind(feed);
+        pusher.rewind(feed);
         peer.feeds.put(origin, feed);
         feeds = null;
         return feed;
@@ -478,21 +428,6 @@ public final class AntiEntropy {
             feeds = peers.values().stream().flatMap(peer -> peer.feeds.values().stream()).toList();
         }
         return feeds;
-    }
-
-    private void acknowledge(PeerFeed feed, boolean isFirst) {
-        var before = feed.acknowledged;
-        feed.acknowledge(feed.peer.has(feed.origin));
-        if (isFirst || feed.acknowledged > feed.sent) {
-            rewind(feed);
-        }
-        if (feed.acknowledged > before) {
-            feed.progressed = now;
-            feed.window = Math.min(2 * feed.window, limits.windowBytes());
-            feed.prunedUntil = now;
-            dropAcknowledged(feed.origin);
-        }
-        pump(feed);
     }
 
     /// Handles the request of a peer for transactions of an origin.
@@ -506,48 +441,10 @@ public final class AntiEntropy {
                 && peer.clock.isPresent()
                 && pull.from() > feed.acknowledged
                 && pull.from() <= feed.limit) {
-            pushFrom(feed, pull.from());
-        } else if (transit.maySend(from.name())
-                && !isOnItsWay(peer, pull)
-                && sentBounds.mayGive(from)
-                && peer.pulls.size() < MOST_PULLS
-                && peer.pulls.add(pull.origin())) {
-            out.fetch(
-                    new Fetch(
-                            from,
-                            pull.origin(),
-                            pull.from(),
-                            (int) limits.windowBytes() / 2,
-                            true));
+            pusher.pushFrom(feed, pull.from());
+        } else {
+            answers.fetch(peer, pull);
         }
-    }
-
-    /// A peer lacks the events of a feed from `first` on. The push brings them in any case, so they
-    /// get no answer of their own.
-    private void pushFrom(PeerFeed feed, long first) {
-        if (first > feed.sent + 1 && first <= available(feed.origin)) {
-            feed.continueAfter(first - 1, persisted, now);
-        } else if (first <= feed.sent && isLost(feed, first)) {
-            feed.continueAfter(first - 1, persisted, now);
-            feed.window =
-                    Math.min(feed.inFlightBytes + limits.messageBytes(), limits.windowBytes());
-        }
-        pump(feed);
-    }
-
-    private boolean isLost(PeerFeed feed, long event) {
-        return feed.inFlight.stream()
-                .filter(sent -> sent.last() >= event)
-                .findFirst()
-                .map(sent -> transit.mayRepeat(feed.peer.id.name(), sent.mark()))
-                .orElse(true);
-    }
-
-    private boolean isOnItsWay(PeerExchange peer, PeerMessage.Pull pull) {
-        var answer = peer.answers.get(pull.origin());
-        return answer != null
-                && pull.from() <= answer.last()
-                && !transit.mayRepeat(peer.id.name(), answer.mark());
     }
 
     /// Handles the frames that were read from the log.
@@ -577,14 +474,9 @@ public final class AntiEntropy {
             }
             out.send(peer.id.name(), new PeerMessage.Pruned(fetch.origin(), wholeFrom));
         } else if (feed == null) {
-            sendAnswer(peer, fetch.origin(), frames);
-        } else if (peer.contact.isConnected()
-                && fetch.from() == feed.sent + 1
-                && !frames.isEmpty()) {
-            var due = frames.stream().takeWhile(frame -> frame.last() <= feed.limit).toList();
-            due.forEach(frame -> feed.add(frame, transit.mark(), now));
-            sendAll(feed, due, false);
-            pump(feed);
+            answers.send(peer, fetch.origin(), frames);
+        } else {
+            pusher.fetched(feed, fetch.from(), frames);
         }
     }
 
@@ -605,16 +497,7 @@ public final class AntiEntropy {
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.
     public boolean isIdle() {
-        return puller.isIdle() && routes.isIdle() && feeds().stream().allMatch(this::isCaughtUp);
-    }
-
-    private boolean isCaughtUp(PeerFeed feed) {
-        var peer = feed.peer;
-        return feed.inFlight.isEmpty()
-                && !feed.fetching
-                && (!peer.contact.isConnected()
-                        || peer.clock.isEmpty()
-                        || feed.sent >= available(feed.origin) && sentBounds.mayGive(peer.id));
+        return puller.isIdle() && routes.isIdle() && feeds().stream().allMatch(pusher::isCaughtUp);
     }
 
     /// Probes the peers whose acknowledgements are late, and requests missing transactions.
@@ -623,103 +506,14 @@ public final class AntiEntropy {
     /// @param pulls whether to request missing transactions
     public void tick(Instant now, VectorClock taken, boolean pulls) {
         this.now = now;
+        pusher.tick(now);
         routes.tick(now);
-        isCarrier = edges.servesAny() || isCarrier && !logged.covers(taken);
+        isCarrier = edges.servesAny() || isCarrier && !pusher.logged().covers(taken);
         for (var feed : feeds()) {
-            var peer = feed.peer;
-            if (peer.contact.isConnected()
-                    && feed.sent > feed.acknowledged
-                    && !now.isBefore(feed.progressed.plus(transit.patience(peer.id.name())))) {
-                transit.probe(peer.id.name());
-            }
-            pump(feed);
+            pusher.probeIfLate(feed);
+            pusher.pump(feed);
         }
         puller.tick(now, taken, pulls);
-    }
-
-    private void pump(PeerFeed feed) {
-        var peer = feed.peer;
-        if (!peer.contact.isConnected()
-                || peer.clock.isEmpty()
-                || feed.fetching
-                || !hasMore(feed)
-                || !out.gives(peer.id, feed.origin)
-                || !sentBounds.mayGive(peer.id)
-                || !transit.maySend(peer.id.name())) {
-            return;
-        }
-        // Each feed needs a window of its own: the peer may wait for one while the others are full.
-        var window = Math.min(feed.window, limits.windowBytes() / peer.feeds.size() + 1);
-        var batch = new ArrayList<Frame>();
-        var brief = false;
-        while (hasMore(feed) && feed.inFlightBytes < window) {
-            var next = tails.get(feed.origin, feed.sent + 1);
-            if (next == null && now.isBefore(feed.prunedUntil)) {
-                break;
-            }
-            if (next == null) {
-                feed.fetching = true;
-                var room = window - feed.inFlightBytes;
-                out.fetch(new Fetch(peer.id, feed.origin, feed.sent + 1, (int) room, false));
-                break;
-            }
-            var shorter = feed.sent >= feed.wholeUpTo && next.brief().isPresent();
-            if (shorter != brief) {
-                sendAll(feed, batch, brief);
-                batch.clear();
-                brief = shorter;
-            }
-            var frame = shorter ? next.brief().get() : next.whole();
-            feed.add(frame, transit.mark(), now);
-            batch.add(frame);
-        }
-        sendAll(feed, batch, brief);
-    }
-
-    private boolean hasMore(PeerFeed feed) {
-        return feed.sent < feed.limit
-                && (feed.sent < withheldAfter
-                        || !feed.origin.equals(self)
-                        || feed.peer.id.name().equals(exempt))
-                && (feed.sent < available(feed.origin)
-                        || tails.get(feed.origin, feed.sent + 1) != null);
-    }
-
-    private void sendAll(PeerFeed feed, Collection<Frame> frames, boolean brief) {
-        var origin = feed.origin;
-        var isForwarded = feed.isSubscribed() && !origin.equals(self);
-        for (var portion : portions(feed.peer, origin, frames)) {
-            sentBounds.gave(feed.peer.id, origin, portion.last());
-            out.send(
-                    feed.peer.id.name(),
-                    brief
-                            ? new PeerMessage.Brief(origin, portion.frames(), portion.run())
-                            : new PeerMessage.Updates(
-                                    origin, portion.frames(), false, isForwarded, portion.run()));
-        }
-    }
-
-    private void sendAnswer(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
-        var portions = portions(peer, origin, frames);
-        if (portions.isEmpty()) {
-            out.send(peer.id.name(), new PeerMessage.Updates(origin, List.of(), true));
-            return;
-        }
-        var last = portions.getLast().last();
-        sentBounds.gave(peer.id, origin, last);
-        peer.answers.put(origin, new PeerExchange.Answer(last, transit.mark()));
-        for (var portion : portions) {
-            var end = portion.last() == last;
-            out.send(
-                    peer.id.name(),
-                    new PeerMessage.Updates(origin, portion.frames(), end, false, portion.run()));
-        }
-    }
-
-    private List<FrameBatch> portions(
-            PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
-        return FrameBatch.of(
-                frames, limits.messageBytes(), counter -> out.runAt(peer.id, origin, counter));
     }
 
     /// Checks the sums that limit memory and windows, and the list of the feeds.
@@ -727,6 +521,6 @@ public final class AntiEntropy {
         var all = peers.values().stream().flatMap(peer -> peer.feeds.values().stream()).toList();
         Invariant.check(feeds == null || feeds.equals(all), "the list of the feeds is out of date");
         all.forEach(PeerFeed::audit);
-        tails.audit();
+        pusher.audit();
     }
 }
