@@ -109,6 +109,39 @@ class ReturnConflictsTest {
         assertThat(view().read(KEY.expiry()).value()).isEqualTo(FAR);
     }
 
+    /// The cluster has dropped the loser, because both assignments are stable without the node.
+    @Test
+    void aValueThatHasLostStaysLost() {
+        var three = Cluster.running("a", "b", "c");
+        var old = three.machine("c");
+        three.isolate("a");
+        three.machine("a")
+                .update(new Change<>(KEY.string(), new StringValue.Operation.Assign(Bytes.of(1))));
+        three.pass(5);
+        old.update(new Change<>(KEY.string(), new StringValue.Operation.Assign(Bytes.of(2))));
+        three.settle();
+        three.isolate("c");
+        old.update(new Change<>(KEY.string(), new StringValue.Operation.Reset()));
+        three.heal("a", "b");
+        three.settle();
+        RemovalScenario.forceOut(three.machine("a"), "c");
+        three.settle();
+        three.wipe("c", 33);
+        three.heal("c");
+        three.settle();
+
+        var cut = three.machine("c").view.membership().retired().get(old.id).at();
+        var successor = new Successor(three.machine("c"));
+        successor.read(old, cut);
+        RemovalScenario.unshared(old, cut).stream()
+                .filter(update -> !update.payload().effects().isEmpty())
+                .forEach(successor::reissue);
+        three.settle();
+
+        assertThat(successor.listed).isEmpty();
+        assertThat(three.machine("a").view.read(KEY.string()).exists()).isFalse();
+    }
+
     @Test
     void aWriteAfterTheDeletionOfAnotherForgottenNodeIsListed() {
         var three = Cluster.running("a", "b", "c");

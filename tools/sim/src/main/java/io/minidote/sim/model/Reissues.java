@@ -5,14 +5,18 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.DisableWinsFlag;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.RemoveWinsSet;
+import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.transaction.Transaction;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// The rule for a reissue: it has the result that its original would have if it arrived now.
@@ -20,6 +24,12 @@ import java.util.stream.Stream;
 /// docs/consistency.md names the conflicts that a forgotten replica can't win or lose as after a
 /// healed partition. An object with such a conflict keeps the result of the reissue.
 record Reissues(Commits commits) {
+
+    private static final String NO_CONTENT = "no content";
+
+    /// The types that drop the loser of two concurrent assignments when both are stable.
+    private static final List<DataType<?, ?, ?>> HIDE_LOSERS =
+            List.of(StringValue.TYPE, LastWriterWinsRegister.TYPE, ScoredSet.TYPE);
 
     void judge(Commit reissue, Transaction.Reissued transaction) {
         var original = reissue.original;
@@ -112,16 +122,17 @@ record Reissues(Commits commits) {
 
     private void compare(Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
         var healed = healed(reissue, late);
-        if (type == Deletions.TYPE
-                || restsOnMissing(place, type, reissue)
-                || hasStatedConflict(place, type, late, healed)) {
+        if (type == Deletions.TYPE || isOpen(place, type, reissue, late)) {
             return;
         }
         var reissued = new Reader(reissue.past, Reader.BEFORE_ALL);
         var isLife = type == Expiry.TYPE;
         var expected = isLife ? life(healed, reissued, place) : value(healed, place, type);
         var found = isLife ? life(reissued, healed, place) : value(reissued, place, type);
-        if (!expected.equals(found)) {
+        var lacksContent = isLife && (expected.equals(NO_CONTENT) || found.equals(NO_CONTENT));
+        if (!expected.equals(found)
+                && !(lacksContent && hasOpenContent(place, reissue, late))
+                && !lacksOnlyLosers(place, type, reissue, late)) {
             var both = (BitSet) reissue.past.clone();
             both.set(late.number);
             throw new Mismatch(
@@ -135,6 +146,56 @@ record Reissues(Commits commits) {
         }
     }
 
+    /// Whether an object may have another result than after a healed partition.
+    private boolean isOpen(Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
+        return restsOnMissing(place, type, reissue)
+                || hasStatedConflict(place, type, late, healed(reissue, late));
+    }
+
+    /// Whether such an object may be the only content beside a life.
+    private boolean hasOpenContent(Place place, Commit reissue, Commit late) {
+        return late.changes.stream()
+                .filter(it -> it.place().equals(place) || it.place().key().equals(place))
+                .anyMatch(it ->
+                        isOpen(it.place(), it.type(), reissue, late)
+                                || lacksOnlyLosers(it.place(), it.type(), reissue, late));
+    }
+
+    /// Whether a value differs only because an unseen assignment stays lost. The cluster has then
+    /// shown the value that the original had seen, and the reissue has the original's result.
+    private static boolean lacksOnlyLosers(
+            Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
+        if (!HIDE_LOSERS.contains(type)) {
+            return false;
+        }
+        var expected = parts(healed(reissue, late).commits(), place, type);
+        var found = parts(reissue.past, place, type);
+        var shown = parts(reissue.before(), place, type);
+        var seen = parts(late.before(), place, type);
+        var own = parts(late.past, place, type);
+        return !expected.equals(found)
+                && Stream.concat(expected.keySet().stream(), found.keySet().stream())
+                        .filter(it -> !Objects.equals(expected.get(it), found.get(it)))
+                        .allMatch(it ->
+                                Objects.equals(shown.get(it), seen.get(it))
+                                        && Objects.equals(found.get(it), own.get(it)));
+    }
+
+    /// The scores of a sorted set by their members, or the one value of another object.
+    private static Map<Object, Object> parts(BitSet commits, Place place, DataType<?, ?, ?> type) {
+        var object = new Reader(commits, Reader.BEFORE_ALL).value(place, type);
+        var parts = new LinkedHashMap<Object, Object>();
+        if (type == ScoredSet.TYPE) {
+            for (var each : (List<?>) object.value()) {
+                var member = (Map.Entry<?, ?>) each;
+                parts.put(member.getKey(), member.getValue());
+            }
+        } else if (object.mustExist()) {
+            parts.put(type, object.value());
+        }
+        return parts;
+    }
+
     /// A life counts only beside content. One history may leave open whether there is any, because
     /// the logged removal from a list names no values. The other then decides that for both.
     private static String life(Reader reader, Reader other, Place place) {
@@ -142,7 +203,7 @@ record Reissues(Commits commits) {
                 reader.hasContent(place, Expected::mustExist)
                         || reader.hasContent(place, Expected::mayExist)
                                 && other.hasContent(place, Expected::mustExist);
-        return hasContent ? Lives.text(reader.end(place)) : "";
+        return hasContent ? Lives.text(reader.end(place)) : NO_CONTENT;
     }
 
     /// A reissued list or document names other positions. It must still add the same elements.

@@ -165,10 +165,11 @@ final class Request {
     }
 
     private boolean dropLifeIfEmpty(Place place) {
-        if (reader.end(place) == Lives.NEVER || reader.hasContent(place, Expected::mustExist)) {
+        var isEndless = reader.end(place) == Lives.NEVER;
+        if (isEndless && !given.contains(place) || reader.hasContent(place, Expected::mustExist)) {
             return true;
         }
-        var isCertain = !reader.hasContent(place, Expected::mayExist);
+        var isCertain = isEndless || !reader.hasContent(place, Expected::mayExist);
         dropLife(place);
         return isCertain;
     }
