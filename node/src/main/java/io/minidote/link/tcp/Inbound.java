@@ -413,10 +413,7 @@ final class Inbound {
             case LinkFrame.Known(var addresses) -> host.told(from, addresses);
             case LinkFrame.Neighbours(var addresses) -> host.toldNeighbours(addresses);
             case LinkFrame.Beat(var hearing) -> from.heardBeat(this, hearing);
-            case LinkFrame.Messages(var messages) -> {
-                messages.forEach(message -> hand(from, message, receiver));
-                receiver.flush();
-            }
+            case LinkFrame.Messages(var messages) -> hand(from, messages, receiver);
             case LinkFrame.Piece piece -> keep(from, piece, receiver);
             case LinkFrame.Ping(var wantsPacked) ->
                     reply(from, new LinkFrame.Receipt(wantsPacked && acceptPacked()));
@@ -437,17 +434,22 @@ final class Inbound {
     private void keep(Peer from, LinkFrame.Piece frame, Link.Receiver receiver) {
         var complete = from.incomplete.add(this, frame);
         if (complete.isPresent()) {
-            from.reading(this, true);
-            try {
-                hand(from, complete.get().join(), receiver);
-                receiver.flush();
-            } finally {
-                from.reading(this, false);
-            }
+            hand(from, List.of(complete.get().join()), receiver);
         } else if (System.nanoTime() - toldAt >= ARRIVING_NANOS) {
             toldAt = System.nanoTime();
             receiver.arriving(from.name);
             receiver.flush();
+        }
+    }
+
+    /// The receiver may decode a large message, or take a long turn. No frames are read meanwhile.
+    private void hand(Peer from, List<Bytes> messages, Link.Receiver receiver) {
+        from.reading(this, true);
+        try {
+            messages.forEach(message -> hand(from, message, receiver));
+            receiver.flush();
+        } finally {
+            from.reading(this, false);
         }
     }
 

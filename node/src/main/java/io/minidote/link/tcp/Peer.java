@@ -107,8 +107,8 @@ final class Peer {
     /// When we heard it last, or first heard of it.
     private volatile long heardAt = System.nanoTime();
 
-    /// Whether a large message of the peer is being read. Meanwhile no frames are, which is no
-    /// silence of the peer.
+    /// Whether messages of the peer are being read. Meanwhile no frames are, which is no silence of
+    /// the peer.
     private boolean reading;
 
     private boolean hearsUs;
@@ -294,7 +294,7 @@ final class Peer {
         return true;
     }
 
-    /// Begins or ends the reading of a large message, which may take longer than a silence may.
+    /// Begins or ends the reading of messages, which may take longer than a silence may.
     synchronized void reading(Inbound from, boolean begins) {
         if (from == inbound) {
             reading = begins;

@@ -36,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class JGroupsLinkTest extends DiscoveryContract {
@@ -567,9 +569,11 @@ class JGroupsLinkTest extends DiscoveryContract {
         }
     }
 
-    /// Reading a message takes longer than the two seconds after which a silent peer is gone.
-    @Test
-    void aPeerIsNotSilentWhileItsLargeMessageIsRead() throws Exception {
+    /// Reading a message takes longer than the two seconds after which a silent peer is gone. A
+    /// small message can take that long, because its reader may take a turn of the replica.
+    @ParameterizedTest
+    @ValueSource(ints = {10, MAX_MESSAGE})
+    void aPeerIsNotSilentWhileItsMessageIsRead(int length) throws Exception {
         var atA = new Recorder();
         var atB = new Recorder();
         var slow =
@@ -603,7 +607,7 @@ class JGroupsLinkTest extends DiscoveryContract {
         start("b", slow, "a");
         within(() -> assertThat(atA.hints()).containsExactly("+b"));
 
-        assertThat(a.send("b", filled(MAX_MESSAGE))).isTrue();
+        assertThat(a.send("b", filled(length))).isTrue();
 
         within(() -> assertThat(atB.received()).hasSize(1));
         assertThat(atA.hints()).containsExactly("+b");
