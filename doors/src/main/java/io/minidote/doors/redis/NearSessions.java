@@ -31,7 +31,7 @@ record NearSessions(
         implements NearGroup.Sessions, HostEnd.Host {
 
     /// A claimant waits this long for subscribers. Later ones may miss messages.
-    private static final Duration GATHERING = Duration.ofMillis(500);
+    private static final Duration GATHERING = Duration.ofSeconds(2);
 
     /// An ending primary waits this long for requests that may still begin a write. Then it gives
     /// them to its successor, or else closes their connections.
