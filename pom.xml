@@ -819,6 +819,22 @@
             </build>
         </profile>
         <profile>
+            <!-- For .ci/share-error-prone alone: the processor path of the profile slow. -->
+            <id>error-prone-path</id>
+            <dependencies>
+                <dependency>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                </dependency>
+                <dependency>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                </dependency>
+            </dependencies>
+        </profile>
+        <profile>
             <!-- For .ci/fuzz alone: an ordinary build runs the fuzz targets without Jazzer. -->
             <id>fuzz</id>
             <dependencies>
