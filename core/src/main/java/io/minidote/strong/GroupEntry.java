@@ -4,13 +4,19 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.FrameCodec;
+import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// An entry of the group's log: consecutive transactions of the group, which count together or not
 /// at all.
@@ -35,6 +41,33 @@ public record GroupEntry(List<Frame> frames, VectorClock after) {
 
     public long last() {
         return frames.getLast().last();
+    }
+
+    /// The form in which an edge with a scope offers it. That edge may have skipped the group's
+    /// latest transaction, so the bytes must not build on it.
+    GroupEntry detached(Head own) {
+        return rewritten(own, bareHead()).orElseThrow();
+    }
+
+    /// The usual form of a [#detached] entry. Empty if it is malformed, or has not seen all that
+    /// the group's latest transaction has seen.
+    Optional<GroupEntry> attached(Head head) {
+        return rewritten(bareHead(), head);
+    }
+
+    private Head bareHead() {
+        return new Head(base(), VectorClock.EMPTY, HybridTime.ZERO);
+    }
+
+    private Optional<GroupEntry> rewritten(Head from, Head to) {
+        if (!(FrameCodec.read(frames.getFirst(), from)
+                        instanceof Decoded.Value<Tagged<Transaction>>(var first)
+                && first.after().covers(to.after()))) {
+            return Optional.empty();
+        }
+        var all = new ArrayList<>(frames);
+        all.set(0, FrameCodec.write(first, to));
+        return Optional.of(new GroupEntry(all, after));
     }
 
     public Bytes bytes() {

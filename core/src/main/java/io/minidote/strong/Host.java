@@ -6,6 +6,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
+import io.minidote.broadcast.Tagged;
 import io.minidote.budget.Price;
 import io.minidote.budget.Shortage;
 import io.minidote.clock.HybridTime;
@@ -272,9 +273,14 @@ public final class Host {
         return committed.test(updates(frames));
     }
 
-    /// The mark of runs for the next transaction of a group.
+    /// The mark of runs for the next transaction of a group. It refers to the previous one, which
+    /// an edge with a scope may have skipped.
     int nextRuns(ReplicaId group, VectorClock after) {
-        return originRuns.nextRuns(group, after);
+        return isScoped(self) ? Tagged.UNNAMED_RUNS : originRuns.nextRuns(group, after);
+    }
+
+    boolean isScoped(ReplicaId member) {
+        return data.membership().isScoped(member);
     }
 
     /// Whether a peer may have other events than this replica under the same dots.

@@ -118,12 +118,20 @@ final class Leader {
                 && GroupEntry.read(quorum.group, offer.entry())
                         instanceof Decoded.Value<GroupEntry>(var offered)
                 && offered.base() == counter()) {
-            var breach = host.judges(from) ? breach(from, offered) : Optional.<Breach>empty();
-            if (breach.isEmpty()) {
-                begin(offered);
+            if (host.isScoped(from)) {
+                offered.attached(host.head(quorum.group)).ifPresent(it -> judge(from, it));
             } else {
-                refuse(from, breach.get());
+                judge(from, offered);
             }
+        }
+    }
+
+    private void judge(ReplicaId from, GroupEntry offered) {
+        var breach = host.judges(from) ? breach(from, offered) : Optional.<Breach>empty();
+        if (breach.isEmpty()) {
+            begin(offered);
+        } else {
+            refuse(from, breach.get());
         }
     }
 

@@ -349,10 +349,14 @@ public final class Participant {
             if (!quorum.mayDifferFrom(from)) { // otherwise no voter might deliver the entry
                 own.runOn(draft);
             }
-            var offer = draft.isEmpty() ? Bytes.EMPTY : draft.end().bytes();
+            var offer = draft.isEmpty() ? Bytes.EMPTY : offer(draft.end());
             quorum.routes.sendPersisted(from, new Message.Offer(offer));
         }
         return base <= counter();
+    }
+
+    private Bytes offer(GroupEntry entry) {
+        return (host.isScoped(host.self()) ? entry.detached(host.head(group)) : entry).bytes();
     }
 
     /// Sends and proposes what has waited for the disk.
