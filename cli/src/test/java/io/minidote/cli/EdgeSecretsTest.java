@@ -77,6 +77,7 @@ class EdgeSecretsTest {
         }
     }
 
+    /// On a busy machine the edge would count as distant, and compression would hide the markers.
     private NodeInTest hub(int port, Forwarder line) throws IOException {
         return NodeInTest.serving(
                 folder.resolve("a"),
@@ -89,6 +90,8 @@ class EdgeSecretsTest {
                         "" + port,
                         "peer.advertise",
                         "127.0.0.1:" + line.port(),
+                        "peer.compression",
+                        "off",
                         "edge.grants",
                         GRANTS));
     }
