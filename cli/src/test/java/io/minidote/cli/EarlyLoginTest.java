@@ -143,6 +143,7 @@ class EarlyLoginTest {
     @Test
     void aProvisionalLoginOfADisabledUserOpensNoCommand() throws IOException {
         try (var server = Server.open(settings(0, Map.of()))) {
+            ShardsInTest.eventually(() -> assertThat(server.node().hasLoaded()).isTrue());
             assertThat(
                             send(server.redis(), "AUTH stored\r\nACL SETUSER default off")
                                     .lines()
