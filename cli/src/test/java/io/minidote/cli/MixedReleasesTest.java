@@ -390,10 +390,18 @@ class MixedReleasesTest {
                 var n = there.call("INCR", "round").number();
                 var clock = there.call("MINIDOTE.CLOCK").text();
                 for (var to : members) {
-                    assertThat(call(to, "MINIDOTE.AFTER", clock, "30000").text()).isEqualTo("OK");
-                    assertThat(call(to, "GET", "round").text()).isEqualTo(Long.toString(n));
+                    seesRound(to, clock, n);
                 }
             }
+        }
+    }
+
+    /// Uses one session: a group may form meanwhile, and another node then runs the read.
+    private void seesRound(int index, String clock, long round) throws IOException {
+        try (var connection = connect(index)) {
+            connection.call("SELECT", DATABASE);
+            assertThat(connection.call("MINIDOTE.AFTER", clock, "30000").text()).isEqualTo("OK");
+            assertThat(connection.call("GET", "round").text()).isEqualTo(Long.toString(round));
         }
     }
 
