@@ -31,7 +31,7 @@ public final class InnerClient implements AutoCloseable {
     private static final int DEEPEST = 64;
 
     /// The time for the session to return from the primary.
-    private static final Duration RECALL = Duration.ofSeconds(1);
+    private static final Duration RECALL = Duration.ofSeconds(5);
 
     /// Follows the last bytes of the connection.
     private static final byte[] END = new byte[0];
