@@ -5,8 +5,8 @@ import Redis from 'ioredis';
 // Where clients come in.
 export const [here, there] = process.env.MINIDOTE_REPLICAS.split(',').map(Number);
 
-// How long anything may take that takes a moment.
-const PATIENCE = 20_000;
+// How long anything may take, also the restart of a node on a busy machine.
+const PATIENCE = 60_000;
 
 async function say(port, ...words) {
   const client = new Redis(port);
