@@ -2,12 +2,14 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.ScriptOutputType;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,11 +46,14 @@ class BusyScriptTest {
             var _ = queued.call("INCR", "a");
             other.configSet("lua-time-limit", "100");
 
-            var answer =
-                    endless.eval(
-                            "redis.call('SET', 'k', 1) while true do end", ScriptOutputType.VALUE);
+            var script =
+                    "redis.call('SET', 'k', 1) redis.log(redis.LOG_WARNING, 'runs') while true do end";
+            var answer = endless.eval(script, ScriptOutputType.VALUE);
             // The script has begun, but does not count as busy yet.
-            Thread.sleep(50);
+            var log = cluster.node(0).place().log();
+            await().pollInterval(Duration.ofMillis(5))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.readString(log).contains("a script says: runs"));
             pipeline.flushCommands();
             assertThatThrownBy(() -> other.set("other", "1")).hasMessageStartingWith("BUSY ");
             assertThat(other.get("k")).isNull();
