@@ -147,8 +147,8 @@ class ApplicationsTest {
 
     /// Applications choose equal names for their locks, and some leave theirs behind.
     private static void removeKeys() {
-        try (var one = RedisClient.create(NodePlace.HOST, cluster.port(0, 0));
-                var other = RedisClient.create(NodePlace.HOST, cluster.port(0, 1))) {
+        try (var one = client(0, RedisProtocol.RESP3);
+                var other = client(1, RedisProtocol.RESP3)) {
             one.flushAll();
             await().atMost(Duration.ofMinutes(1)).until(() -> other.dbSize() == 0);
         }
@@ -157,8 +157,12 @@ class ApplicationsTest {
     /// A client with a local cache keeps what it reads, and hears of changes at the other replica.
     @Test
     void theLocalCacheOfJedisHearsOfChanges() {
-        var config = DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build();
-        try (var writer = RedisClient.create(NodePlace.HOST, cluster.port(0, 0));
+        var config =
+                DefaultJedisClientConfig.builder()
+                        .protocol(RedisProtocol.RESP3)
+                        .timeoutMillis(60_000)
+                        .build();
+        try (var writer = client(0, RedisProtocol.RESP3);
                 var reader =
                         RedisClient.builder()
                                 .hostAndPort(NodePlace.HOST, cluster.port(0, 1))
