@@ -95,7 +95,7 @@ class ApplicationsTest {
 
     @ParameterizedTest
     @EnumSource(RedisProtocol.class)
-    void jedisSearchesAtTheOtherReplica(RedisProtocol protocol) {
+    void jedisSearchesAtTheOtherReplica(RedisProtocol protocol) throws IOException {
         removeKeys();
         try (var writer = client(0, protocol);
                 var reader = client(1, protocol)) {
@@ -146,7 +146,10 @@ class ApplicationsTest {
     }
 
     /// Applications choose equal names for their locks, and some leave theirs behind.
-    private static void removeKeys() {
+    private static void removeKeys() throws IOException {
+        // A flush removes only the keys that its node has.
+        var clock = cluster.call(0, 1, "MINIDOTE.CLOCK", "NODE").text();
+        cluster.call(0, 0, "MINIDOTE.AFTER", clock, "60000").orFail();
         try (var one = client(0, RedisProtocol.RESP3);
                 var other = client(1, RedisProtocol.RESP3)) {
             one.flushAll();
