@@ -110,12 +110,13 @@ test('RSMQ gives a message again that was not deleted', async () => {
   const one = new RSMQ(at(here));
   const other = new RSMQ(at(there));
   after(() => Promise.all([one.quit(), other.quit()]));
-  await one.createQueueAsync({ qname: 'mail', vt: 1 });
+  await one.createQueueAsync({ qname: 'mail', vt: 600 });
   await one.sendMessageAsync({ qname: 'mail', message: 'hello' });
   await together();
   const first = await other.receiveMessageAsync({ qname: 'mail' });
   assert.equal(first.message, 'hello');
   assert.deepEqual(await other.receiveMessageAsync({ qname: 'mail' }), {});
+  assert.equal(await other.changeMessageVisibilityAsync({ qname: 'mail', id: first.id, vt: 1 }), 1);
   await sleep(1_100);
   const again = await other.receiveMessageAsync({ qname: 'mail' });
   assert.deepEqual([again.id, again.rc], [first.id, 2]);
