@@ -418,7 +418,7 @@ public abstract class LinkContract {
 
     /// The same without cutting silent peers off: a machine that is busy with the data may have no
     /// time for beats, and data in flight then is lost.
-    private static LinkOptions patient(LinkOptions options) {
+    protected static LinkOptions patient(LinkOptions options) {
         return options.paced(options.pace().beat(), LONG_ENOUGH, Duration.ofMinutes(1));
     }
 

@@ -91,8 +91,8 @@ class JGroupsLinkTest extends DiscoveryContract {
         var atA = new Recorder();
         var atB = new Recorder();
         address("b");
-        var a = start("a", atA, "b");
-        start("b", atB, "a");
+        var a = start(patient(options("a", "b")), atA);
+        start(patient(options("b", "a")), atB);
         within(() -> assertThat(atA.hints()).containsExactly("+b"));
         var random = new Random(7);
         var messages = numbered(2_000);
@@ -113,8 +113,8 @@ class JGroupsLinkTest extends DiscoveryContract {
         var atA = new Recorder();
         var frozen = new Recorder();
         address("b");
-        var a = start("a", atA, "b");
-        start("b", frozen, "a");
+        var a = start(patient(options("a", "b")), atA);
+        start(patient(options("b", "a")), frozen);
         within(() -> assertThat(atA.hints()).containsExactly("+b"));
         assertThat(a.send("b", filled(1))).isTrue();
         within(() -> assertThat(frozen.received()).hasSize(1));
@@ -262,7 +262,7 @@ class JGroupsLinkTest extends DiscoveryContract {
     @Test
     void aCalledNodeBeforeThePreviousReleaseGetsNoData() throws Exception {
         try (var old = listen(address("b"))) {
-            var a = start("a", new Recorder(), "b");
+            var a = start(patient(options("a", "b")), new Recorder());
             a.send("b", filled(100_000));
             try (var caller = old.accept()) {
                 read(caller);
