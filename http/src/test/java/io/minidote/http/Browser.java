@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,17 +92,17 @@ final class Browser implements WebSocket.Listener {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(profile)));
         var port = profile.resolve("DevToolsActivePort");
         Awaitility.await().atMost(PATIENCE).until(() -> Files.exists(port) && Files.size(port) > 8);
-        socket =
-                client.newWebSocketBuilder()
-                        .buildAsync(page(Files.readAllLines(port).getFirst()), this)
-                        .join();
+        var number = Files.readAllLines(port).getFirst();
+        // The port may answer before the first tab exists.
+        Awaitility.await().atMost(PATIENCE).until(() -> page(number).isPresent());
+        socket = client.newWebSocketBuilder().buildAsync(page(number).orElseThrow(), this).join();
         call("Runtime.enable", Map.of());
         call("Log.enable", Map.of());
         call("Page.enable", Map.of());
         size(1200, 705, false);
     }
 
-    private URI page(String port) throws IOException {
+    private Optional<URI> page(String port) throws IOException {
         var list = URI.create("http://127.0.0.1:" + port + "/json");
         try {
             var pages = client.send(HttpRequest.newBuilder(list).build(), BodyHandlers.ofString());
@@ -110,8 +111,7 @@ final class Browser implements WebSocket.Listener {
                     .valueStream()
                     .filter(each -> each.path("type").stringValue().equals("page"))
                     .map(each -> URI.create(each.path("webSocketDebuggerUrl").stringValue()))
-                    .findFirst()
-                    .orElseThrow();
+                    .findFirst();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException(interrupted);
