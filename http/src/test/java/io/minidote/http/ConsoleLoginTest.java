@@ -81,6 +81,11 @@ class ConsoleLoginTest {
         browser.awaitElement(".login");
     }
 
+    /// A page may show the form for the login while it loads again, which ends a running script.
+    private void awaitNoStoredLogin() {
+        browser.await("Object.values(sessionStorage).join()", "{\"authorization\":\"Basic\"}");
+    }
+
     @Test
     void oneLoginShowsEachNodeOnce() {
         logIn("", "", "wrong");
@@ -91,8 +96,7 @@ class ConsoleLoginTest {
         browser.awaitTexts("#nodes .pill", "n1", "n2");
         browser.awaitTexts("#nodes :is(.bad, .warn, .off)");
         logOut();
-        assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
-                .isEqualTo("{\"authorization\":\"Basic\"}");
+        awaitNoStoredLogin();
     }
 
     @Test
@@ -110,8 +114,7 @@ class ConsoleLoginTest {
         browser.await(
                 "document.querySelector('.login') ? location.origin : ''",
                 consoles.getFirst().toLowerCase(Locale.ROOT));
-        assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
-                .isEqualTo("{\"authorization\":\"Basic\"}");
+        awaitNoStoredLogin();
     }
 
     @Test
@@ -123,8 +126,7 @@ class ConsoleLoginTest {
         first.client("ACL SETUSER eve off").close();
 
         browser.awaitElement(".login");
-        assertThat(browser.evaluate("Object.values(sessionStorage).join()"))
-                .isEqualTo("{\"authorization\":\"Basic\"}");
+        awaitNoStoredLogin();
     }
 
     @Test

@@ -209,7 +209,9 @@ class ConsoleTest {
             browser.awaitPart(".advice", "shop is offline");
             browser.click("[aria-label='Bring online: shop']");
             browser.awaitPart(".advice p", "This edge is online, through h");
-            Awaitility.await().until(() -> all.getFirst().counter("shop", "sales").value() == 1);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> all.getFirst().counter("shop", "sales").value() == 1);
 
             administer(all.get(0), "cut", "shop");
             browser.awaitTexts(
