@@ -79,7 +79,8 @@ function scope(shards, bucket) {
 function keys(context, current) {
   const { bucket, place, mayList, shards, render, reload } = context;
   const open = () => {
-    if (search && (!mayList || !isPattern(search) || list.keys.has(text(search)))) location.hash = address(bucket, search);
+    const isShown = each => each.prefix === undefined && each.name === text(search);
+    if (search && (!mayList || !isPattern(search) || list.entries.some(isShown))) location.hash = address(bucket, search);
     else reload();
     return false;
   };
