@@ -124,7 +124,9 @@ public final class P8Available extends Checker {
                 || response instanceof Response.Opened) {
             hasServed.add(at);
         }
-        if (response instanceof Response.Updated) {
+        // A repeated commit gets its remembered reply, also before the replica takes writes.
+        var mayBeRemembered = request.kind() == Event.Kind.COMMIT && request.id().isPresent();
+        if (response instanceof Response.Updated && !mayBeRemembered) {
             firstWrite.putIfAbsent(at, latestRequest);
         }
         if (forgotten.contains(at)) {
