@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class CatchUps {
 
     /// A primary that takes longer is probably failing.
-    private static final Duration LIMIT = Duration.ofMillis(500);
+    private static final Duration LIMIT = Duration.ofSeconds(2);
 
     private static final class Wait {
         final ReplicaId primary;
