@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The README's minute with redis-cli, word by word.
 @Tag("slow")
+@Tag("alone")
 class MinuteTest {
 
     private static final Path README = Path.of("../README.md");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The clients of near hubs while nodes stop, leave or crash.
 @Tag("slow")
+@Tag("alone")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NearFaultsTest {
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// All tests that need three near hubs with the usual settings, and stop none. They share one
 /// group.
 @Tag("slow")
+@Tag("alone")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class NearGroupTest {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The relay of near hubs together with other settings.
 @Tag("slow")
+@Tag("alone")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NearSetUpsTest {
 
