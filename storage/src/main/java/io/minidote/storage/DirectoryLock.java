@@ -126,7 +126,7 @@ final class DirectoryLock implements Closeable {
         }
         var isLocked = isExclusive ? lockDescriptor() || lockProcess(file) : isFree(file);
         var holder = holder(file);
-        if (!isLocked || !holder.isEmpty() && !holder.equals(self) && isWrittenBy(holder)) {
+        if (!isLocked || !holder.isEmpty() && isWrittenBy(holder) && !isOwnThread(holder)) {
             throw inUse("another process" + (holder.isEmpty() ? "" : ", pid " + holder));
         }
         if (isExclusive) {
@@ -226,6 +226,12 @@ final class DirectoryLock implements Closeable {
         } catch (IOException | DirectoryIteratorException _) {
             return false; // another system, another user, or a process that has ended
         }
+    }
+
+    /// Linux lists each thread like a process, with the descriptors of its process. The first
+    /// thread has the id of the process, and any other may have that of an earlier holder.
+    private static boolean isOwnThread(String id) {
+        return Files.exists(Path.of("/proc/self/task", id));
     }
 
     private boolean writesFile(Path descriptor) {

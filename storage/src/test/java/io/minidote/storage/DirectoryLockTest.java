@@ -78,6 +78,19 @@ class DirectoryLockTest {
         DataDirectory.open(folder, "a", 1).close();
     }
 
+    /// Threads take their ids from the same numbers, and a container begins them anew.
+    @Test
+    void aThreadWithTheIdOfTheLastHolderIsNoOtherProcess() throws Exception {
+        var thread = Path.of("/proc/thread-self");
+        assumeThat(thread).exists();
+        DataDirectory.open(folder, "a", 1).close();
+        Files.writeString(folder.resolve("lock"), thread.toRealPath().getFileName() + "\n");
+
+        DataDirectory.open(folder, "a", 1).close();
+        assertThat(Files.readString(folder.resolve("lock")).strip())
+                .isEqualTo(Long.toString(ProcessHandle.current().pid()));
+    }
+
     @Test
     void aCopyByHardLinksIsRefused() throws Exception {
         try (var _ = DataDirectory.open(folder, "a", 1)) {
