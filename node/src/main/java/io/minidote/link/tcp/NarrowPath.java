@@ -3,11 +3,12 @@ package io.minidote.link.tcp;
 import static io.minidote.link.LinkLog.LOG;
 
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Chooses smaller packets for an edge whose connections open and then stall. Some tunnels drop
 /// large packets without telling the sender, so TCP repeats them for ever.
 ///
-/// The uplink's thread reports to it. Any thread may ask for the size.
+/// The uplink's thread reports to it. Any thread may ask for the size, and report a refusal.
 final class NarrowPath {
 
     static final String CAUSE = "the path may drop large packets";
@@ -27,10 +28,21 @@ final class NarrowPath {
 
     private int stalls;
     private volatile OptionalInt segmentBytes = OptionalInt.empty();
+    private final AtomicBoolean wasRefused = new AtomicBoolean();
 
     /// The maximum size of TCP segments for a new connection.
     OptionalInt segmentBytes() {
         return segmentBytes;
+    }
+
+    /// A new connection has the usual segments, although the log has announced smaller ones.
+    void refused(String why) {
+        if (!wasRefused.getAndSet(true)) {
+            LOG.warn(
+                    "the size of TCP segments could not be limited ({}); if connections keep stalling, {}",
+                    why,
+                    REMEDY);
+        }
     }
 
     /// A connection has opened, and has stalled soon.

@@ -261,7 +261,8 @@ final class Uplink implements Runnable {
         var client = new PeerClient(self, address, candidate.place(), way, connectLimit);
         path.segmentBytes()
                 .ifPresent(bytes ->
-                        client.socketFactory(new SegmentLimit(client.socketFactory(), bytes)));
+                        client.socketFactory(
+                                new SegmentLimit(client.socketFactory(), bytes, path::refused)));
         return client;
     }
 
