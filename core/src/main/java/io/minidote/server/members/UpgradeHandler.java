@@ -100,7 +100,7 @@ final class UpgradeHandler {
         }
         if (role.isEdge() && accepts != null && accepts.largest() < limit.mostBytes()) {
             var why =
-                    "limit.transaction is %d bytes at this edge, but the cluster needs %d: raise limit.value and the heap"
+                    "limit.transaction is %d bytes at this edge, but the cluster needs %d: raise it, or give the edge the limit.value and log.segment.bytes of the hubs, and enough heap"
                             .formatted(accepts.largest(), limit.mostBytes());
             output.send(replica.name(), new PeerMessage.Refused(why));
             return false;
