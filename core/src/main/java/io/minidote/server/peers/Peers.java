@@ -277,7 +277,12 @@ public final class Peers implements Presence {
 
     @Override
     public boolean counts(ReplicaId member) {
-        return members.get().counts(self, member);
+        return !isEdgeWithoutJoin() && members.get().counts(self, member);
+    }
+
+    /// The members take a replica that they don't list for a hub.
+    private boolean isEdgeWithoutJoin() {
+        return isEdge && !isEdge(self);
     }
 
     @Override
@@ -296,7 +301,7 @@ public final class Peers implements Presence {
         if (listed != members.get()) {
             listed = members.get();
             memberList = List.copyOf(listed.members());
-            counted = listed.countedBy(self);
+            counted = isEdgeWithoutJoin() ? Collections.emptySortedSet() : listed.countedBy(self);
         }
     }
 

@@ -31,7 +31,8 @@ public interface Roles {
     /// Whether one end of the link to a member is a hub, and the other an edge.
     boolean isUplink(ReplicaId member);
 
-    /// Whether this replica waits for a member: a hub for hubs, an edge for those of its site.
+    /// Whether this replica waits for a member: a hub for hubs, an edge for those of its site. An
+    /// edge that is no member waits for none.
     boolean counts(ReplicaId member);
 
     /// The remaining members that this replica [#counts], including itself.

@@ -94,6 +94,16 @@ class PeersTest {
     }
 
     @Test
+    void anEdgeCountsNoHubBeforeItsJoin() {
+        var self = new ReplicaId("g", 5);
+        var joining =
+                new Peers(self, SHOP, ExchangeLimits.DEFAULT, () -> members, NoInflow.INSTANCE);
+
+        assertThat(joining.counts(HUB)).isFalse();
+        assertThat(joining.countedMembers()).isEmpty();
+    }
+
+    @Test
     void theConnectionOfAQuietEdgeVouchesForItAndForItsReport() {
         visit(EDGE, NEIGHBOUR);
         passTo(89);
