@@ -21,6 +21,7 @@ import io.minidote.crdt.LastWriterWinsRegister.Operation;
 import io.minidote.limit.Limit;
 import io.minidote.membership.Grants;
 import io.minidote.membership.Membership;
+import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
@@ -247,6 +248,24 @@ class GrantsTest extends EdgeScenario {
         pass(3_000);
 
         assertThat(status(a).stable().covers(clock)).isFalse();
+    }
+
+    @Test
+    void onlyAnEdgeWithAllDataTellsAForgottenHubOfItsRemoval() {
+        var s = shop();
+        List.of("a", "b").forEach(hub -> cluster.cut(hub, "c"));
+        pass(12_000);
+        a.forgetByForce("c");
+        pass(3_000);
+        var question = new PeerMessage.Accepts(Upgrade.LEVEL, 1 << 20);
+        for (var edge : List.of(s, x)) {
+            assertThat(members(edge).isForgotten(c.id)).isTrue();
+            edge.wanted.clear();
+
+            edge.step(new Input.Received(new Envelope(c.id, members(a).cluster(), question)));
+
+            assertThat(edge.wanted.toString().contains("Removal[")).isEqualTo(edge == x);
+        }
     }
 
     @Test

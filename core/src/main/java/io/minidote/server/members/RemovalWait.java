@@ -133,9 +133,13 @@ final class RemovalWait {
 
     // --- at a member
 
-    /// Answers the question of a forgotten replica.
+    /// Answers the question of a forgotten replica. A scoped edge answers no hub: its clock covers
+    /// events that it has only skipped.
     void asked(ReplicaId forgotten, PeerMessage.Accepts accepts) {
         var view = data.published();
+        if (!data.scope().isAll() && !view.membership().isOrWasEdge(forgotten)) {
+            return;
+        }
         output.send(
                 forgotten.name(),
                 new PeerMessage.Removal(
