@@ -512,6 +512,19 @@ record Fields(
         return Collections.unmodifiableSortedMap(values);
     }
 
+    /// The objects that [#value] shows under one name.
+    SortedMap<Field<?, ?, ?>, Crdt<?, ?, ?>> named(Bytes name) {
+        var named = new TreeMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
+        for (var entry : DataTypes.ALL) {
+            var field = new Field<>(name, entry.type());
+            var object = seen(field);
+            if (object.exists() && !isLeftOver(field)) {
+                named.put(field, object);
+            }
+        }
+        return named;
+    }
+
     /// Whether it is the time to live of a string that does not exist.
     private boolean isLeftOver(Field<?, ?, ?> field) {
         return field.type() == Expiry.TYPE && !string(field.key()).exists();

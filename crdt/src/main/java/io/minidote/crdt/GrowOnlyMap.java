@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -36,6 +37,11 @@ public record GrowOnlyMap(Fields fields)
     /// The object in a field; the type's empty object if there is none.
     public <S extends Crdt<S, O, E>, O, E> S get(Field<S, O, E> field) {
         return fields.get(field);
+    }
+
+    /// The objects that clients see under one name, of all types.
+    public SortedMap<Field<?, ?, ?>, Crdt<?, ?, ?>> named(Bytes name) {
+        return fields.named(name);
     }
 
     /// All fields in ascending order, including those that clients do not see.

@@ -258,6 +258,11 @@ public record RecursiveResetMap(Fields fields)
 
     // --- contents
 
+    /// The objects that clients see under one name, of all types.
+    public SortedMap<Field<?, ?, ?>, Crdt<?, ?, ?>> named(Bytes name) {
+        return fields.named(name);
+    }
+
     /// All fields in ascending order, including those that clients do not see.
     public List<Field<?, ?, ?>> names() {
         return fields.fields();

@@ -21,19 +21,20 @@ final class ObjectRoutes {
     }
 
     List<Route> routes() {
+        var reading =
+                Route.get(
+                                OBJECT,
+                                "readObject",
+                                "Object",
+                                Right.READ,
+                                "Returns the value of an object.",
+                                this::read)
+                        .with(
+                                ReplicaRequests.AT,
+                                "string",
+                                "An earlier moment: a time, such as 2026-01-31T08:30:00Z, or a clock.");
         return List.of(
-                ElementChoice.offeredBy(
-                        Route.get(
-                                        OBJECT,
-                                        "readObject",
-                                        "Object",
-                                        Right.READ,
-                                        "Returns the value of an object.",
-                                        this::read)
-                                .with(
-                                        ReplicaRequests.AT,
-                                        "string",
-                                        "An earlier moment: a time, such as 2026-01-31T08:30:00Z, or a clock.")),
+                NamedElement.offeredBy(ElementChoice.offeredBy(reading)),
                 Route.post(
                         OBJECT,
                         "updateObject",
@@ -71,7 +72,12 @@ final class ObjectRoutes {
         var key = ObjectName.of(call);
         var view =
                 replica.viewOf(List.of(key), call, call.parameter(ReplicaRequests.AT).orElse(""));
-        return Reply.json(ElementChoice.of(call).json(key, view.read(key))).at(view);
+        var state = view.read(key);
+        var json =
+                NamedElement.of(call)
+                        .map(element -> element.json(key, state))
+                        .orElseGet(() -> ElementChoice.of(call).json(key, state));
+        return Reply.json(json).at(view);
     }
 
     private Reply readAll(Call call) {

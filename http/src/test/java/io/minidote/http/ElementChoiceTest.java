@@ -78,6 +78,56 @@ class ElementChoiceTest {
                         .isEqualTo(matches.size());
             }
         }
+        var counted = web.get(0, object + "?elements=0").json();
+        assertThat(counted.path("size").intValue()).isEqualTo(SIZE);
+        assertThat(counted.path("value").getNodeType())
+                .isEqualTo(web.get(0, object).json().path("value").getNodeType());
+        assertThat(elements(counted)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    set_aw     | {'add': '#'}
+                    set_rw     | {'add': '#'}
+                    set_2p     | {'add': '#'}
+                    set_go     | {'add': '#'}
+                    sorted_set | {'add': [1.5, '#']}
+                    map_go     | {'update': ['#', 'counter_pn', 'increment', 1]}
+                    map_rr     | {'update': ['#', 'string', 'assign', 'v']}, {'update': ['#', 'set_aw', 'add', 'w']}
+                    """)
+    void aNamedElementIsTheValueWithoutTheOthers(String type, String operation) {
+        var objects = "/v1/objects/0/%s/%s-".formatted(type, type);
+        for (var name : List.of("a b", "a", "a bc", "")) {
+            put(objects + "all", "[%s]".formatted(operation.replace("#", name)));
+        }
+        put(objects + "one", "[%s]".formatted(operation.replace("#", "a b")));
+        put(objects + "unnamed", "[%s]".formatted(operation.replace("#", "")));
+        assertThat(value(objects + "all?element=a%20b")).isEqualTo(value(objects + "one"));
+        assertThat(value(objects + "all?element=")).isEqualTo(value(objects + "unnamed"));
+        assertThat(value(objects + "all?element=b")).isEqualTo(value(objects + "none"));
+        assertThat(value(objects + "none?element=a")).isEqualTo(value(objects + "none"));
+    }
+
+    private static JsonNode value(String object) {
+        var got = web.get(0, object);
+        assertThat(got.status()).as(got.response()::body).isEqualTo(200);
+        return got.json().required("value");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sequence/k?element=a, has no named elements",
+        "set_aw/k?element=a&element=b, give it once",
+        "set_aw/k?element=a&offset=1, give it once"
+    })
+    void aNameThatCannotCountIsRefused(String request, String why) {
+        var got = web.get(0, "/v1/objects/0/" + request);
+        assertThat(got.status()).isEqualTo(400);
+        assertThat(got.response().body()).contains(why);
     }
 
     @Test
