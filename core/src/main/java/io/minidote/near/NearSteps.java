@@ -196,7 +196,7 @@ public final class NearSteps {
             checkedAt = now;
             host.checkForwarded();
         }
-        if (isMeasuring || !election.isCalm()) {
+        if (isMeasuring || nearness.hasDoubts() || !election.isCalm()) {
             return HURRY;
         }
         return group.isEmpty() ? REST : Election.STEP;

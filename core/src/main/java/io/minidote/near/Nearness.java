@@ -2,6 +2,7 @@ package io.minidote.near;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,18 +22,25 @@ import java.util.function.Predicate;
 /// if that round trip is long. The near hubs are [stored][#toStore], so the group also outlasts a
 /// restart of all its members.
 ///
+/// Load also scatters round trips, and distance does not. So a hub whose round trips vary by more
+/// than the shortest one exceeds the limit is _doubtful_: it is probed often, and awaited like a
+/// new one.
+///
 /// All times are nanoseconds since any beginning.
 public final class Nearness {
 
-    /// A hub is distant after this many long round trips.
+    /// A hub is distant after this many long round trips. As many recent ones show their scatter.
     private static final int SAMPLES = 20;
 
     private static final long BETWEEN_SAMPLES = Duration.ofMillis(15).toNanos();
 
     /// The first samples may have met a busy start, so many more follow.
-    private static final int DOUBTFUL_SAMPLES = 80;
+    private static final int EARLY_SAMPLES = 80;
 
-    private static final long BETWEEN_DOUBTFUL = Duration.ofMillis(500).toNanos();
+    /// Ends the doubt about a line that scatters by itself, after about a minute.
+    private static final int DOUBTFUL_SAMPLES = 4_000;
+
+    private static final long BETWEEN_EARLY = Duration.ofMillis(500).toNanos();
     private static final long BETWEEN_CHECKS = Duration.ofSeconds(10).toNanos();
 
     /// A near hub is distant after this time with round trips above twice the limit.
@@ -55,6 +63,8 @@ public final class Nearness {
         boolean isApart;
 
         int samples;
+        long shortest = Long.MAX_VALUE;
+        final long[] recent = new long[SAMPLES];
 
         /// Of its appearance, and then of its first connection.
         long appearedAt;
@@ -117,21 +127,41 @@ public final class Nearness {
         return due;
     }
 
-    private static long pause(Hub hub, long now) {
+    private long pause(Hub hub, long now) {
         return hub.isApart
                 ? BETWEEN_CHECKS
                 : switch (hub.distance) {
-                    case UNKNOWN -> isAwaited(hub, now) ? BETWEEN_SAMPLES : BETWEEN_DOUBTFUL;
-                    case DISTANT ->
-                            hub.samples < DOUBTFUL_SAMPLES ? BETWEEN_DOUBTFUL : BETWEEN_CHECKS;
+                    case UNKNOWN -> isAwaited(hub, now) ? BETWEEN_SAMPLES : BETWEEN_EARLY;
+                    case DISTANT -> {
+                        if (isDoubtful(hub)) {
+                            yield BETWEEN_SAMPLES;
+                        }
+                        yield hub.samples < EARLY_SAMPLES ? BETWEEN_EARLY : BETWEEN_CHECKS;
+                    }
                     case NEAR, WITHDRAWN -> BETWEEN_CHECKS;
                 };
     }
 
-    private static boolean isAwaited(Hub hub, long now) {
+    private boolean isAwaited(Hub hub, long now) {
         return !hub.isApart
-                && hub.distance == Distance.UNKNOWN
+                && (hub.distance == Distance.UNKNOWN || isDoubtful(hub))
                 && now - hub.appearedAt < Election.SILENCE;
+    }
+
+    private boolean isDoubtful(Hub hub) {
+        if (hub.distance != Distance.DISTANT
+                || hub.isApart
+                || !hub.isConnected
+                || hub.samples >= DOUBTFUL_SAMPLES) {
+            return false;
+        }
+        var usual = Arrays.stream(hub.recent).sorted().toArray()[SAMPLES / 2];
+        return usual - hub.shortest > hub.shortest - limit;
+    }
+
+    /// Whether load may be all that keeps some hub from being near.
+    public boolean hasDoubts() {
+        return hubs.values().stream().anyMatch(this::isDoubtful);
     }
 
     /// Takes the answer to a probe.
@@ -155,7 +185,8 @@ public final class Nearness {
     }
 
     private void measure(Hub hub, long roundTrip, long now) {
-        hub.samples++;
+        hub.recent[hub.samples++ % SAMPLES] = roundTrip;
+        hub.shortest = Math.min(hub.shortest, roundTrip);
         hub.nearAt = roundTrip / 2 <= limit ? now : hub.nearAt;
         if (roundTrip <= limit) {
             hub.distance = Distance.NEAR;

@@ -73,6 +73,45 @@ class NearnessTest {
         assertThat(nearness.distant()).isEmpty();
     }
 
+    /// Takes round trips that vary by 40 ms above a shortest one.
+    private void echoUnderLoad(String hub, int count, long shortest) {
+        for (var i = 0; i < count; i++) {
+            echo(hub, shortest + i % 5 * 10, false);
+        }
+    }
+
+    private boolean isProbedOften(String hub) {
+        now += 10_000 * MS;
+        nearness.takeDue(now);
+        return nearness.takeDue(now + 15 * MS).contains(hub);
+    }
+
+    @Test
+    void aHubWhoseRoundTripsMayBeInflatedIsAwaitedAndProbedOften() {
+        echoUnderLoad("b", 100, 8);
+        assertThat(awaits("b")).isTrue();
+        assertThat(isProbedOften("b")).isTrue();
+        assertThat(awaits("b")).as("after three seconds").isFalse();
+
+        echoUnderLoad("b", 4_000, 8);
+        assertThat(isProbedOften("b")).isFalse();
+        assertThat(nearness.distant()).containsOnlyKeys("b");
+    }
+
+    @Test
+    void neitherLoadNorASlowStartCastsDoubtOnALongDistance() {
+        echoUnderLoad("b", 20, 80);
+        for (var i = 0; i < 20; i++) {
+            echo("c", i < 5 ? 900 : 10, false);
+        }
+        for (var hub : List.of("b", "c")) {
+            assertThat(awaits(hub)).isFalse();
+        }
+        for (var hub : List.of("b", "c")) {
+            assertThat(isProbedOften(hub)).isFalse();
+        }
+    }
+
     @Test
     void aSilentHubIsAwaitedForThreeSeconds() {
         now += 2_999 * MS;
