@@ -249,7 +249,11 @@ public final class BackupCommand implements Callable<Integer> {
     private static Reply call(RespConnection connection, Optional<String> moment, String... command)
             throws IOException {
         var words = new ArrayList<>(List.of(command));
-        moment.ifPresent(then -> words.addAll(0, List.of("MINIDOTE.AT", then)));
+        if (moment.isPresent()) {
+            // A follower would relay MINIDOTE.AT, unless a command of tools has come first.
+            connection.call("MINIDOTE.EXPORT", "LIMITS").orFail();
+            words.addAll(0, List.of("MINIDOTE.AT", moment.get()));
+        }
         return connection.call(words);
     }
 
