@@ -12,6 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,23 @@ class NearGroupTest {
         try (var http = HttpClient.newHttpClient()) {
             return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
         }
+    }
+
+    @Test
+    void aBackupAtAFollowerLacksNoAcknowledgedWrite(@TempDir Path folder) throws Exception {
+        var file = folder.resolve("all.backup").toString();
+        var at = "" + hubs.port(FOLLOWER);
+        var writer = hubs.client(hubs.primary());
+        var tool = hubs.client(FOLLOWER);
+        writer.check("FLUSHALL", "+OK");
+        tool.check("READONLY; GET absent", "+OK; nil"); // it has passed the barrier
+        try (var _ = hubs.occupyWriter(FOLLOWER)) {
+            writer.check("SET saved 1", "+OK");
+            assertThat(tool.ask("MINIDOTE.EXPORT BEGIN")).startsWith("-TIMEOUT");
+        }
+        assertThat(Said.by("backup", "--at", at, file).out()).contains("saved 1 keys");
+        var earlier = Said.by("backup", "--moment", "" + Instant.now(), "--at", at, file);
+        assertThat(earlier.out()).as(earlier.err()).contains("saved 1 keys");
     }
 
     @Test

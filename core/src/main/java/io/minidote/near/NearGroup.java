@@ -21,6 +21,12 @@ public interface NearGroup {
         return NearRole.ALONE;
     }
 
+    /// The same, except that a follower remains one while it refuses writes, and so relays no
+    /// client.
+    default NearRole electedRole(long now) {
+        return role(now);
+    }
+
     default NearStatus status() {
         return NearStatus.NONE;
     }
@@ -48,7 +54,8 @@ public interface NearGroup {
         then.run();
     }
 
-    /// Waits for a bounded time until a follower has the writes that its primary has answered.
+    /// Waits briefly until a follower has the writes that its primary has answered. A login must
+    /// not wait long for a failing primary.
     default void catchUp(Runnable then) {
         then.run();
     }
@@ -75,7 +82,8 @@ public interface NearGroup {
 
         void roleChanged();
 
-        /// Runs `then` when the subscribers have arrived at the claimant, or after a bounded time.
+        /// Runs `then` when the subscribers have arrived at the claimant, or after a bounded time,
+        /// and the members have the scripts of the last [#settle].
         void gather(Runnable then);
 
         /// Runs `then` when all writes that have begun are on disk.

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.connection.Connection;
@@ -16,6 +17,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,8 @@ record NearSessions(
         DoorContext door, EventLoopGroup loops, BiFunction<Channel, Long, Connection> connections)
         implements NearGroup.Sessions, HostEnd.Host {
 
-    /// A claimant waits this long for subscribers. Later ones may miss messages.
+    /// A claimant waits this long for subscribers. A later one is closed if it has missed a
+    /// message.
     private static final Duration GATHERING = Duration.ofSeconds(2);
 
     /// An ending primary waits this long for requests that may still begin a write. Then it gives
@@ -50,6 +53,7 @@ record NearSessions(
                                 null,
                                 GATHERING.toMillis(),
                                 TimeUnit.MILLISECONDS) // a loop may hang
+                        .thenCompose(_ -> door.groupNotices().sentScripts())
                         .thenRun(then);
     }
 
@@ -61,11 +65,7 @@ record NearSessions(
                                 SETTLING,
                                 NearSessions::stopWrites)
                         .thenCompose(_ -> door.acceptedWrites().settle())
-                        .thenCompose(_ ->
-                                door.groupNotices()
-                                        .sendScripts(door.scripts().texts())
-                                        .completeOnTimeout(
-                                                null, SETTLING.toMillis(), TimeUnit.MILLISECONDS))
+                        .thenRun(() -> door.groupNotices().sendScripts(door.scripts().texts()))
                         .thenRun(then);
     }
 
@@ -166,5 +166,12 @@ record NearSessions(
     @Override
     public void kill(List<Bytes> filters) {
         ClientKills.adopt(door, filters);
+    }
+
+    @Override
+    public Optional<VectorClock> primaryClock() {
+        return door.near().role(System.nanoTime()).runsCommands()
+                ? Optional.of(door.replica().view().clock())
+                : Optional.empty();
     }
 }

@@ -237,6 +237,7 @@ public final class RedisDoor implements AutoCloseable {
 
     /// Delivers a message of another shard to the subscribers at this door.
     public void deliver(Bytes channel, Bytes text) {
+        context.subscriptions().latest().noteWithoutUpdate();
         context.subscriptions().announce(new Announcement(channel, text));
     }
 

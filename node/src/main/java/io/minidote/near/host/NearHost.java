@@ -143,6 +143,12 @@ public final class NearHost implements NearGroup {
     }
 
     @Override
+    public NearRole electedRole(long now) {
+        var here = member;
+        return here == null ? NearRole.ALONE : here.electedRole(now);
+    }
+
+    @Override
     public boolean isPossible() {
         return member != null;
     }

@@ -63,6 +63,7 @@ final class NearMember {
 
     // Only the thread changes these.
     private volatile Lease lease = Lease.unlimited(NearRole.SEEKING);
+    private volatile Lease elected = Lease.unlimited(NearRole.of(Kind.WITHDRAWN));
     private volatile NearStatus status = NearStatus.NONE;
     private volatile List<NearRole.Route> present = List.of();
     private volatile Set<String> hubs = Set.of();
@@ -159,6 +160,11 @@ final class NearMember {
 
     NearRole role(long now) {
         return lease.roleAt(now);
+    }
+
+    NearRole electedRole(long now) {
+        var role = role(now);
+        return role.kind() == Kind.WITHDRAWN && !hasEnded ? elected.roleAt(now) : role;
     }
 
     NearStatus status() {
@@ -460,6 +466,7 @@ final class NearMember {
             present = decision.present();
             counted = decision.counted();
             silent = decision.silent();
+            elected = decision.lease();
             var follows = decision.lease().role().kind() == Kind.FOLLOWER;
             var keepsClients = follows && node.isReadOnly();
             show(keepsClients ? Lease.unlimited(NearRole.of(Kind.WITHDRAWN)) : decision.lease());

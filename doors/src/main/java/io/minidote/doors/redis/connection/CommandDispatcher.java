@@ -177,7 +177,13 @@ public final class CommandDispatcher {
         }
         if (arrival.holds(command)) {
             unchecked = request;
-            arrival.await(command, () -> check(route, request));
+            arrival.await(
+                    command,
+                    () -> check(route, request),
+                    why -> {
+                        unchecked = null;
+                        reject(command, why);
+                    });
             return;
         }
         var pause = admission.pause(command, request);

@@ -5,20 +5,28 @@ import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.relay.MovingSession;
+import io.minidote.near.NearRole;
 import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Continues a session that comes from another node, and keeps it from reading older data than it
-/// has seen there. Runs on the connection's event loop.
+/// has seen there. A subscriber that may have missed a message on its way does not continue: only a
+/// closed connection can tell that to its client. Runs on the connection's event loop.
 final class SessionArrival {
 
     /// Commands without data wait only this long for the session's clock, so that operators reach a
     /// node that lags.
     private static final Duration BRIEFLY = Duration.ofMillis(200);
+
+    /// A session with a longer way may have missed the whole time of a primary.
+    private static final Duration PROMPT = Duration.ofSeconds(1);
 
     private static final CompletableFuture<Boolean> COVERED =
             CompletableFuture.completedFuture(true);
@@ -84,6 +92,10 @@ final class SessionArrival {
                 return Progress.WAITS;
             }
             parts.resume(session);
+            if (session.subscribes() && mayHaveMissedMessages(session)) {
+                parts.end();
+                return Progress.HAS_FAILED;
+            }
             isResumed = true;
             beganAt = now;
             client.clientInfo().isAway = false; // other sessions may redirect invalidations here
@@ -94,6 +106,22 @@ final class SessionArrival {
         // The connection that gets its invalidations may wait this long for its own clock.
         var patience = client.door().options().sessionTimeout();
         return now - beganAt < patience.toNanos() ? Progress.WAITS : Progress.HAS_FAILED;
+    }
+
+    /// It must follow the subscriptions, so that each message is either heard or noticed.
+    ///
+    /// While a claimant waits for the subscribers, its group runs no command. The newer updates of
+    /// the members then have no messages.
+    private boolean mayHaveMissedMessages(MovingSession session) {
+        var latest = client.door().subscriptions().latest();
+        var group = client.door().near();
+        var isAwaited =
+                group.role(System.nanoTime()).kind() == NearRole.Kind.GATHERING
+                        && client.door().replica().now().isBefore(session.left().plus(PROMPT));
+        var quiet = isAwaited ? group.status().members() : List.<String>of();
+        return latest.hasOneWithoutUpdateSince(session.left())
+                || !latest.originsBeyond(session.seen()).stream()
+                        .allMatch(origin -> quiet.contains(origin.name()));
     }
 
     /// Whether the views of this node show all that the session has seen.
@@ -113,15 +141,10 @@ final class SessionArrival {
                 && client.door().near().isPossible();
     }
 
-    /// A tool stays at this node, and first lets it catch up with the primary. A session whose
-    /// clock does not come is closed: a new connection can continue without it.
-    void await(Command command, Runnable begin) {
+    /// A session whose clock does not come is closed: a new connection can continue without it.
+    void await(Command command, Runnable begin, Consumer<Answer> refuse) {
         if (beginsTool(command)) {
-            client.clientInfo().staysAtHome = true;
-            var caughtUp = new CompletableFuture<Boolean>();
-            var _ = caughtUp.thenRun(client::wake);
-            client.door().near().catchUp(() -> caughtUp.complete(true));
-            replyQueue.hold(caughtUp::isDone, begin);
+            beginTool(begin, refuse);
             return;
         }
         if (clock.isDone() && !hasClock()) {
@@ -135,6 +158,20 @@ final class SessionArrival {
                     } else {
                         client.endWhileClientSends();
                     }
+                });
+    }
+
+    /// A tool stays at this node, and first lets it catch up with the primary.
+    private void beginTool(Runnable begin, Consumer<Answer> refuse) {
+        client.clientInfo().staysAtHome = true;
+        var refusal = ToolCatchUp.begin(client);
+        var _ = refusal.thenRun(client::wake);
+        replyQueue.hold(
+                refusal::isDone,
+                () -> {
+                    // After a refusal, the next command waits again.
+                    client.clientInfo().staysAtHome = refusal.join().isEmpty();
+                    refusal.join().ifPresentOrElse(refuse, begin);
                 });
     }
 }

@@ -323,7 +323,7 @@ public final class SessionMoves {
                 }
                 proceed();
             }
-            // Its client empties its cache after a lost connection.
+            // After a lost connection, its client subscribes again and empties its cache.
             case HAS_FAILED -> client.endWhileClientSends();
         }
     }

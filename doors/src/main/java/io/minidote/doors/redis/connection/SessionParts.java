@@ -61,6 +61,7 @@ public record SessionParts(
                         (InetSocketAddress) channel.remoteAddress(),
                         (InetSocketAddress) channel.localAddress(),
                         info.since,
+                        client.door().replica().now(),
                         client.login().name(),
                         info.name,
                         info.libraryName,

@@ -126,23 +126,34 @@ public final class KeyEvents {
 
     private void hear(KeyChange notice) {
         switch (notice) {
-            case KeyChange.Expired expired -> tell(expired, new Event('x', "expired"));
+            case KeyChange.Expired expired -> tellOwn(expired, new Event('x', "expired"));
             case KeyChange.FieldsExpired expired -> {
-                tell(expired, new Event('h', "hexpired"));
+                tellOwn(expired, new Event('h', "hexpired"));
                 if (!expired.after()) {
-                    tell(expired, new Event('g', "del"));
+                    tellOwn(expired, new Event('g', "del"));
                 }
             }
-            case KeyChange.Returned returned -> tell(returned, new Event('g', "restore"));
+            case KeyChange.Returned returned -> tellOwn(returned, new Event('g', "restore"));
             case KeyChange.AnyKey _ -> {} // the event names no key
             case KeyChange.Changed changed when changed.isEvicted() ->
-                    tell(changed, new Event('e', "evicted"));
+                    tellOwn(changed, new Event('e', "evicted"));
             case KeyChange.Changed changed -> {
                 said.forgetBefore(changed.first());
-                if (wantsChanges && !subscriptions.isEmpty()) {
-                    events(changed).forEach(event -> tell(changed, event));
+                if (wantsChanges) {
+                    subscriptions.latest().noteUpdate();
+                    if (!subscriptions.isEmpty()) {
+                        events(changed).forEach(event -> tell(changed, event));
+                    }
                 }
             }
+        }
+    }
+
+    /// Tells an event that each node has at its own time.
+    private void tellOwn(KeyChange.OfKey notice, Event event) {
+        if (wants(event.kind())) {
+            subscriptions.latest().noteWithoutUpdate();
+            tell(notice, event);
         }
     }
 

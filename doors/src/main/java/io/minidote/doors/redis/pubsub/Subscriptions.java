@@ -53,11 +53,17 @@ public final class Subscriptions {
     private final Map<Object, Consumer<Announcement>> relays = new ConcurrentHashMap<>();
 
     private final ReplicaAccess replica;
+    private final LatestMessages latest;
 
     public Subscriptions(ReplicaAccess replica) {
         this.replica = replica;
+        latest = new LatestMessages(replica);
         replica.listen(this::published);
         replica.listenForSubscribers(this::changed);
+    }
+
+    public LatestMessages latest() {
+        return latest;
     }
 
     /// The internal name of a sharded channel.
@@ -195,10 +201,12 @@ public final class Subscriptions {
     }
 
     private void published(Announcement message) {
+        if (message.channel().equals(EvictedKeys.CHANNEL)) {
+            return;
+        }
+        latest.noteUpdate();
         announce(message);
-        if (!relays.isEmpty()
-                && !isShard(message.channel())
-                && !message.channel().equals(EvictedKeys.CHANNEL)) {
+        if (!relays.isEmpty() && !isShard(message.channel())) {
             relays.values().forEach(relay -> relay.accept(message));
         }
     }

@@ -40,6 +40,7 @@ public final class GroupNotices {
 
     private final NearGroup group;
     private final Map<String, String> values = new ConcurrentSkipListMap<>();
+    private volatile CompletableFuture<?> sentScripts = CompletableFuture.completedFuture(true);
 
     public GroupNotices(NearGroup group) {
         this.group = group;
@@ -79,13 +80,19 @@ public final class GroupNotices {
         var _ = deliver(member, RelaySignal.SETTINGS, words);
     }
 
-    /// Completes when the other members have the scripts, or have failed to get them. A client that
-    /// keeps its connection sends the text of a script only once.
-    public CompletableFuture<Void> sendScripts(List<Bytes> texts) {
-        return CompletableFuture.allOf(
-                group.members().stream()
-                        .map(member -> deliver(member, RelaySignal.SCRIPTS, texts))
-                        .toArray(CompletableFuture<?>[]::new));
+    /// A client that keeps its connection sends the text of a script only once.
+    public void sendScripts(List<Bytes> texts) {
+        sentScripts =
+                CompletableFuture.allOf(
+                        group.members().stream()
+                                .map(member -> deliver(member, RelaySignal.SCRIPTS, texts))
+                                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /// Completes when the other members have the latest [#sendScripts], or their tunnels have
+    /// failed.
+    public CompletableFuture<?> sentScripts() {
+        return sentScripts;
     }
 
     private CompletableFuture<Boolean> deliver(

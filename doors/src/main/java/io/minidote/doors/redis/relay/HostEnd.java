@@ -1,9 +1,12 @@
 package io.minidote.doors.redis.relay;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.VectorClock;
 import io.minidote.near.Tunnel;
 import io.netty.channel.EventLoop;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,9 @@ public final class HostEnd extends TunnelEnd {
 
         /// Takes the filters of CLIENT KILL.
         void kill(List<Bytes> filters);
+
+        /// Covers all acknowledged writes of the group; empty unless this node is the primary.
+        Optional<VectorClock> primaryClock();
     }
 
     private final EventLoop loop;
@@ -60,8 +66,18 @@ public final class HostEnd extends TunnelEnd {
                     tunnel.close();
                 });
             }
+            case CLOCK -> {
+                host.primaryClock().ifPresent(this::send);
+                tunnel.finish();
+            }
             default -> throw new IllegalArgumentException("a home sends no " + signal);
         }
+    }
+
+    private void send(VectorClock clock) {
+        var out = new CausalWriter(256);
+        out.writeClock(clock);
+        RelaySignal.CLOCK.sendWith(tunnel, out.toBytes());
     }
 
     private void enter(MovingSession session) {

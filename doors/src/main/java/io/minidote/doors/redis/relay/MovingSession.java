@@ -15,6 +15,7 @@ import java.util.Set;
 /// The state of a connection between two requests, on its way to another node.
 ///
 /// @param since the time at which the client has connected
+/// @param left the time at which the session has left its node, by that replica
 /// @param seen the clock that the other node needs before it continues the session
 /// @param presented the clocks of other shards, as a token
 /// @param tracking the words of the CLIENT TRACKING that is in force, or none
@@ -24,6 +25,7 @@ public record MovingSession(
         InetSocketAddress remote,
         InetSocketAddress local,
         Instant since,
+        Instant left,
         Bytes user,
         String name,
         String libraryName,
@@ -77,8 +79,11 @@ public record MovingSession(
 
     /// Whether its client gets messages without asking for them.
     public boolean listens() {
-        return has(Flag.MONITORS)
-                || channels.size() + patterns.size() + shardChannels.size() + tracking.size() > 0;
+        return has(Flag.MONITORS) || subscribes() || !tracking.isEmpty();
+    }
+
+    public boolean subscribes() {
+        return channels.size() + patterns.size() + shardChannels.size() > 0;
     }
 
     void write(CausalWriter out) {
@@ -86,6 +91,7 @@ public record MovingSession(
         write(remote, out);
         write(local, out);
         out.writeLong(since.toEpochMilli());
+        out.writeLong(left.toEpochMilli());
         out.writeBytes(user);
         out.writeText(name);
         out.writeText(libraryName);
@@ -117,6 +123,7 @@ public record MovingSession(
                 in.readLong(),
                 readAddress(in),
                 readAddress(in),
+                Instant.ofEpochMilli(in.readLong()),
                 Instant.ofEpochMilli(in.readLong()),
                 in.readBytes(),
                 in.readText(),

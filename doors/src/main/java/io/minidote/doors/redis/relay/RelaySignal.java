@@ -39,7 +39,10 @@ enum RelaySignal {
     SCRIPTS,
 
     /// The same for the filters of CLIENT KILL.
-    KILL;
+    KILL,
+
+    /// Asks a primary for its clock. In the answer, the parts are that clock.
+    CLOCK;
 
     /// By the kinds of their pieces, from 1.
     private static final List<RelaySignal> ALL =
@@ -54,7 +57,8 @@ enum RelaySignal {
                     RETURN,
                     SETTINGS,
                     SCRIPTS,
-                    KILL);
+                    KILL,
+                    CLOCK);
 
     /// @throws IndexOutOfBoundsException for an unknown kind
     static RelaySignal of(int kind) {
