@@ -25,6 +25,9 @@ abstract class NearHandOvers extends NearClients {
 
     private static final String REQUEST = "[a-z]*> .*";
 
+    /// On a busy machine, each hand-over would begin the hashing of a password anew.
+    private static final String NEEDS_CALM = "(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH|ACL SETUSER.*>).*";
+
     NearHandOvers(NearHubs hubs) {
         super(hubs);
     }
@@ -100,7 +103,7 @@ abstract class NearHandOvers extends NearClients {
                 } else if (line.matches(REQUEST)) {
                     var said = line.split("> ", 2);
                     needsPassword |= said[1].startsWith("ACL SETUSER default >");
-                    if (needsPassword || said[1].matches("(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH).*")) {
+                    if (needsPassword || said[1].matches(NEEDS_CALM)) {
                         hubs.calm.lock();
                     }
                     if (!clients.containsKey(said[0])) {
