@@ -26,7 +26,8 @@ abstract class NearHandOvers extends NearClients {
     private static final String REQUEST = "[a-z]*> .*";
 
     /// On a busy machine, each hand-over would begin the hashing of a password anew.
-    private static final String NEEDS_CALM = "(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH|ACL SETUSER.*>).*";
+    private static final String NEEDS_CALM =
+            "(WATCH|MINIDOTE.BEGIN|SCRIPT FLUSH|ACL SETUSER.* [<>#!]).*";
 
     NearHandOvers(NearHubs hubs) {
         super(hubs);
