@@ -138,6 +138,10 @@ public final class Accusations {
         return claims.isEmpty();
     }
 
+    boolean hasClaimOf(ReplicaId peer) {
+        return claims.containsKey(peer);
+    }
+
     /// Drops the claims that were not repeated. They are shown if this replica still has a witness.
     void tick() {
         accused.values().removeIf(at -> isOver(at, LAPSE));

@@ -233,8 +233,12 @@ public final class FalseHistories {
         ask(peer);
     }
 
+    /// A peer that has forgotten this replica is heard, but never answers.
     public boolean awaitsAnswerOf(ReplicaId peer) {
-        return !compared.contains(peer) && areRead() && isHeard(peer);
+        return !compared.contains(peer)
+                && areRead()
+                && isHeard(peer)
+                && !accusations.hasClaimOf(peer);
     }
 
     /// A connection has begun or ended.

@@ -243,17 +243,17 @@ public final class RemovalDecision {
     /// A reachable, complete replica that is not known as a member, because a leaving one has
     /// admitted it. It has events of that one which are not accepted here one by one.
     ///
-    /// @param isComplete whether a replica reports that it is complete
+    /// @param hasState whether a replica is complete, and its state may be taken here
     public Optional<ReplicaId> unknown(
             Membership membership,
             List<AntiEntropy.PeerState> reports,
-            Predicate<ReplicaId> isComplete) {
+            Predicate<ReplicaId> hasState) {
         return reports.stream()
                 .filter(peer ->
                         peers.hears(peer.replica())
                                 && !membership.contains(peer.replica())
                                 && !membership.isForgotten(peer.replica())
-                                && isComplete.test(peer.replica())
+                                && hasState.test(peer.replica())
                                 && membership.cutOff(peer.clock()).isEmpty()
                                 && hasMore(peer, membership))
                 .map(AntiEntropy.PeerState::replica)

@@ -219,7 +219,7 @@ final class RemovalHandler implements Duty {
 
     /// Looks for a replica that a leaving member has admitted without the knowledge of this one.
     /// Its join may still arrive. If it does not, this replica fetches its state, which contains
-    /// the join.
+    /// the join. A scoped edge has no such state, and starts over if it has more than the cut.
     private void findUnknown() {
         unknown =
                 data.membership().leaving().isEmpty()
@@ -227,7 +227,10 @@ final class RemovalHandler implements Duty {
                         : removalDecision.unknown(
                                 data.membership(),
                                 exchange.peers(),
-                                peer -> peers.isComplete(peer) && !conflicts.contains(peer));
+                                peer ->
+                                        peers.isComplete(peer)
+                                                && !conflicts.contains(peer)
+                                                && exchange.scopes().takesState(peer));
         unknownSince = unknown.map(_ -> unknownSince.orElse(time.steady()));
         if (unknownSince.filter(this::isLongAgo).isPresent()) {
             exchange.fetcher().begin(unknown.orElseThrow());
