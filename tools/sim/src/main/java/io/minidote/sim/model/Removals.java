@@ -66,6 +66,10 @@ public final class Removals {
     /// The name of the only node whose clock is hours wrong; empty if there is none.
     private String wrongClock = "";
 
+    /// The replicas that had such a clock as the only hub, in their present run. It was that of a
+    /// majority then, so the hubs that they have admitted since have taken its time.
+    private final Set<ReplicaId> confirmedAlone = new HashSet<>(); // never iterated
+
     /// The right time, in milliseconds since 1970.
     private long rightMillis;
 
@@ -110,6 +114,7 @@ public final class Removals {
 
     /// A replica starts, and the own updates that its data lacks have never happened.
     public void started(ReplicaId at) {
+        confirmedAlone.remove(at);
         var held = commits.held(at);
         Predicate<Commit> isLost = it -> it.first.replica().equals(at) && !held.get(it.number);
         collected.removeIf(each -> isLost.test(each.commit));
@@ -129,6 +134,9 @@ public final class Removals {
     }
 
     private void admit(ReplicaId replica, Role role, Commit commit) {
+        if (commit.time.millis() > rightMillis + FAR_MILLIS && !knowsOtherHub(commit)) {
+            confirmedAlone.add(commit.first.replica());
+        }
         add(admitted, replica, commit);
         if (!role.isEdge()) {
             hubs.add(replica);
@@ -254,6 +262,7 @@ public final class Removals {
         if (end > rightMillis + FAR_MILLIS
                 && commit.first.replica().name().equals(wrongClock)
                 && knowsOtherHub(commit)
+                && !confirmedAlone.contains(commit.first.replica())
                 && new Reader(commit.before(), Reader.BEFORE_ALL)
                         .hasContent(place, Expected::mustExist)
                 && commit.tooEarly.add(place)) {
