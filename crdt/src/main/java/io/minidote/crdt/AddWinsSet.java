@@ -23,8 +23,11 @@ import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -171,6 +174,11 @@ public final class AddWinsSet
     @Override
     public SortedSet<Bytes> value() {
         return members.sorted();
+    }
+
+    @Override
+    public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        return Optional.of(contains(name) ? Set.of(name) : Set.of());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.DotSet;
@@ -162,6 +163,19 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
 
     /// Whether [#value(int)] leaves out these elements.
     default boolean readsSome() {
+        return false;
+    }
+
+    /// The value with only the element of one name, at the cost of that element. Empty if the
+    /// elements of this type have no names.
+    ///
+    /// @param nested gets each object in that element before its value is built
+    default Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        return Optional.empty();
+    }
+
+    /// Whether several of its [Extent#elements] may have one name, as the objects of a map may.
+    default boolean mayRepeatNames() {
         return false;
     }
 

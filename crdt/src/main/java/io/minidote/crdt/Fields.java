@@ -512,17 +512,18 @@ record Fields(
         return Collections.unmodifiableSortedMap(values);
     }
 
-    /// The objects that [#value] shows under one name.
-    SortedMap<Field<?, ?, ?>, Crdt<?, ?, ?>> named(Bytes name) {
-        var named = new TreeMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
+    /// See [Crdt#valueOf].
+    SortedMap<Field<?, ?, ?>, Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        var values = new TreeMap<Field<?, ?, ?>, Object>();
         for (var entry : DataTypes.ALL) {
             var field = new Field<>(name, entry.type());
             var object = seen(field);
             if (object.exists() && !isLeftOver(field)) {
-                named.put(field, object);
+                nested.accept(object);
+                values.put(field, object.value());
             }
         }
-        return named;
+        return values;
     }
 
     /// Whether it is the time to live of a string that does not exist.

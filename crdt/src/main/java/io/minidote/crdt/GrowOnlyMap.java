@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -37,11 +38,6 @@ public record GrowOnlyMap(Fields fields)
     /// The object in a field; the type's empty object if there is none.
     public <S extends Crdt<S, O, E>, O, E> S get(Field<S, O, E> field) {
         return fields.get(field);
-    }
-
-    /// The objects that clients see under one name, of all types.
-    public SortedMap<Field<?, ?, ?>, Crdt<?, ?, ?>> named(Bytes name) {
-        return fields.named(name);
     }
 
     /// All fields in ascending order, including those that clients do not see.
@@ -116,6 +112,16 @@ public record GrowOnlyMap(Fields fields)
     @Override
     public SortedMap<Field<?, ?, ?>, Object> value() {
         return fields.value();
+    }
+
+    @Override
+    public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        return Optional.of(fields.valueOf(name, nested));
+    }
+
+    @Override
+    public boolean mayRepeatNames() {
+        return !fields.onlyStrings();
     }
 
     @Override

@@ -15,8 +15,11 @@ import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
@@ -89,6 +92,11 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
     @Override
     public SortedSet<Bytes> value() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(elements.list()));
+    }
+
+    @Override
+    public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        return Optional.of(contains(name) ? Set.of(name) : Set.of());
     }
 
     @Override

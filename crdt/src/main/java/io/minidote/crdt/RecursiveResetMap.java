@@ -258,11 +258,6 @@ public record RecursiveResetMap(Fields fields)
 
     // --- contents
 
-    /// The objects that clients see under one name, of all types.
-    public SortedMap<Field<?, ?, ?>, Crdt<?, ?, ?>> named(Bytes name) {
-        return fields.named(name);
-    }
-
     /// All fields in ascending order, including those that clients do not see.
     public List<Field<?, ?, ?>> names() {
         return fields.fields();
@@ -575,6 +570,16 @@ public record RecursiveResetMap(Fields fields)
     @Override
     public SortedMap<Field<?, ?, ?>, Object> value() {
         return fields.value();
+    }
+
+    @Override
+    public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        return Optional.of(fields.valueOf(name, nested));
+    }
+
+    @Override
+    public boolean mayRepeatNames() {
+        return !fields.onlyStrings();
     }
 
     @Override

@@ -22,8 +22,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// A set in which a remove wins over a concurrent add.
@@ -176,6 +179,11 @@ public record RemoveWinsSet(
     @Override
     public SortedSet<Bytes> value() {
         return live.keys();
+    }
+
+    @Override
+    public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        return Optional.of(contains(name) ? Set.of(name) : Set.of());
     }
 
     @Override

@@ -652,6 +652,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
+    public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
+        var score = score(name);
+        return Optional.of(score.isPresent() ? Map.of(name, score.getAsDouble()) : Map.of());
+    }
+
+    @Override
     public long weight() {
         return Weighed.object(8) + members.weight() + ranks.weight();
     }

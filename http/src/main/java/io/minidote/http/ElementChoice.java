@@ -7,9 +7,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
-import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import java.util.ArrayList;
@@ -62,7 +60,7 @@ record ElementChoice(int offset, int most, String text) {
         var slicer = text.isEmpty() ? slicer(state) : null;
         if (size == 0 || key.type().hasJsonValues()) {
             json.set("value", ValueJson.of(key.type(), state));
-        } else if (slicer == null && isOnlyCounted(state)) {
+        } else if (slicer == null && most == 0 && text.isEmpty() && !state.mayRepeatNames()) {
             json.set("value", ValueJson.of(key.type(), key.type().empty()));
         } else if (slicer == null) {
             scan(state, json);
@@ -74,16 +72,6 @@ record ElementChoice(int offset, int most, String text) {
             json.set("value", ValueJson.of(slicer.slice(from, to), most));
         }
         return json;
-    }
-
-    /// Whether the request asks only for the size, and the object knows it. In most maps a name may
-    /// have several objects, so only a pass counts the names.
-    private boolean isOnlyCounted(Crdt<?, ?, ?> state) {
-        return most == 0
-                && text.isEmpty()
-                && (state instanceof RecursiveResetMap map
-                        ? map.onlyStrings()
-                        : !(state instanceof GrowOnlyMap));
     }
 
     /// Reads the elements with indexes from `from` up to `to`, in the form of [Crdt#value()].
