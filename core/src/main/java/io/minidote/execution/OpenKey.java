@@ -89,6 +89,9 @@ public final class OpenKey {
     /// Whether the result of that replacement was empty.
     boolean isReplacedByNothing;
 
+    /// Whether the request's last change of that result has deleted it as a whole.
+    boolean isResultDeleted;
+
     /// Whether [OpenKeys] keeps it, and the key that it has kept next.
     boolean isKept;
 

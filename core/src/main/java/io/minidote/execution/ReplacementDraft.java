@@ -4,6 +4,8 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.JsonDocument;
@@ -40,9 +42,27 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
             request.rules.clearHidden(key);
         } else if (operation instanceof Operation.Whole || key.replacement == null) {
             key.isReplacedByNothing = request.rules.types(key).isEmpty();
+            key.isResultDeleted = false;
             key.replacement = operation;
             var _ = request.keys.draft(key, Replacements.TYPE);
         }
+    }
+
+    /// Notes a further operation of the request on the key.
+    void follow(DataType<?, ?, ?> type, Object operation) {
+        if (type != Expiry.TYPE) {
+            key.isResultDeleted =
+                    type == Deletions.TYPE || type.reset().filter(operation::equals).isPresent();
+        }
+    }
+
+    /// A result that the request has filtered down to nothing counts like an empty one. Only a
+    /// deleted result is temporary.
+    void noteEmptyResult() {
+        key.isReplacedByNothing |=
+                key.replacement instanceof Operation.Whole
+                        && !key.isResultDeleted
+                        && request.rules.types(key).isEmpty();
     }
 
     /// Lets the edits of long strings and documents win or lose with the request's assignments of

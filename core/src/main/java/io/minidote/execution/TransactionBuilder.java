@@ -331,6 +331,7 @@ public final class TransactionBuilder implements Writing {
             separate(); // a repetition might find less memory
             var instead = new LargeResets(this, open).replace(key.type(), operation);
             if (instead != null) {
+                new ReplacementDraft(this, open).follow(key.type(), operation);
                 return (Prepared<E>) instead;
             }
         }
@@ -345,6 +346,9 @@ public final class TransactionBuilder implements Writing {
         if (operation instanceof Replacements.Operation replacement) {
             new ReplacementDraft(this, open).declare(replacement);
             return Prepared.nothing();
+        }
+        if (open.replacement != null) {
+            new ReplacementDraft(this, open).follow(key.type(), operation);
         }
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);
@@ -442,7 +446,9 @@ public final class TransactionBuilder implements Writing {
         rules.keepLife();
         for (var key = keys.first; key != null; key = key.next) {
             if (key.drafts != null) {
-                new ReplacementDraft(this, key).amend();
+                var draft = new ReplacementDraft(this, key);
+                draft.noteEmptyResult();
+                draft.amend();
                 rules.end(key);
                 rules.markIfNew(key);
             }

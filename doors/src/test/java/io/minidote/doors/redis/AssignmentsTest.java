@@ -3,6 +3,8 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.Replacements;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -583,6 +585,46 @@ class AssignmentsTest {
         allShow(SET, "q", read(a, SET, "x"), "q");
         allShow(SET, "p", read(a, SET, "none"), "p");
         allShow(SET, "o", read(a, SET, "none"), "o");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aResultThatItsTransactionFiltersToNothingWins(boolean asState) throws IOException {
+        isTransferred = asState;
+        var filtered =
+                List.of(
+                        "SUNIONSTORE $k s; SREM $k x",
+                        "ZUNIONSTORE $k 1 s; ZREMRANGEBYSCORE $k -inf +inf",
+                        "COPY l $k; LPOP $k",
+                        "COPY h $k; HDEL $k f");
+        var _ = run(a, "SADD s x; RPUSH l x; HSET h f x", "", 0);
+        replicas.isolate("a");
+        for (var i = 0; i < filtered.size(); i++) {
+            var _ = run(a, "SUNIONSTORE $k s", "k" + i, 0);
+        }
+        pass(100);
+        for (var i = 0; i < filtered.size(); i++) {
+            var _ = run(b, "MULTI; %s; EXEC".formatted(filtered.get(i)), "k" + i, 0);
+        }
+        heal();
+        for (var i = 0; i < filtered.size(); i++) {
+            allShow(SET, "k" + i, read(a, SET, "none"), filtered.get(i));
+        }
+    }
+
+    @Test
+    void aResultThatItsTransactionDeletesLeavesNoRecord() throws IOException {
+        var _ = run(a, "SADD s x y", "", 0);
+        replicas.isolate("a");
+        var _ = run(a, "MULTI; SUNIONSTORE k s; SREM k x; SMEMBERS k; DEL k; EXEC", "", 0);
+        var _ = run(a, "MULTI; SUNIONSTORE kept s; SREM kept x y; EXEC", "", 0);
+        assertThat(hasRecord("k")).isFalse();
+        assertThat(hasRecord("kept")).isTrue();
+    }
+
+    private boolean hasRecord(String key) {
+        var record = new Key<>(Bytes.of("0"), Bytes.of(key), Replacements.TYPE);
+        return !replicas.node("a").view().objects().get(record).equals(Replacements.TYPE.empty());
     }
 
     @Test
