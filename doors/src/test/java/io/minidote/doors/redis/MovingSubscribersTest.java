@@ -97,6 +97,28 @@ class MovingSubscribersTest {
         assertThat(subscriber.answer()).isEqualTo("closed");
     }
 
+    /// Typed calls and tools write at a member while its group runs no command.
+    @ParameterizedTest
+    @CsvSource({"SUBSCRIBE, __keyevent@0__:set", "PSUBSCRIBE, __keyspace@*"})
+    void aKeyEventOfAMemberCountsDuringAHandOver(String command, String channel) throws Exception {
+        writer.ask("CONFIG", "SET", "notify-keyspace-events", "KE$");
+        subscriber.ask(command, channel);
+        var arrival = depart();
+        writer.ask("SET", "a", "1");
+        arriveAt(GATHERING, arrival);
+        assertThat(subscriber.answer()).isEqualTo("closed");
+    }
+
+    @Test
+    void aKeyEventDoesNotCountForOtherChannels() throws Exception {
+        writer.ask("CONFIG", "SET", "notify-keyspace-events", "KE$");
+        subscriber.ask("SUBSCRIBE", "news");
+        var arrival = depart();
+        writer.ask("SET", "a", "1");
+        arriveAt(PRIMARY, arrival);
+        assertThat(subscriber.ask("PING")).contains("pong");
+    }
+
     @Test
     void aMessageOfAnotherShardCountsDuringAHandOver() throws Exception {
         subscriber.ask("SUBSCRIBE", "news");

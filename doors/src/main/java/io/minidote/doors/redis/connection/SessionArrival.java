@@ -6,6 +6,7 @@ import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.relay.MovingSession;
 import io.minidote.near.NearRole;
 import io.minidote.replica.Response;
@@ -111,7 +112,7 @@ final class SessionArrival {
     /// It must follow the subscriptions, so that each message is either heard or noticed.
     ///
     /// While a claimant waits for the subscribers, its group runs no command. The newer updates of
-    /// the members then have no messages.
+    /// the members then have no messages, but typed calls and tools still cause key events.
     private boolean mayHaveMissedMessages(MovingSession session) {
         var latest = client.door().subscriptions().latest();
         var group = client.door().near();
@@ -119,7 +120,11 @@ final class SessionArrival {
                 group.role(System.nanoTime()).kind() == NearRole.Kind.GATHERING
                         && client.door().replica().now().isBefore(session.left().plus(PROMPT));
         var quiet = isAwaited ? group.status().members() : List.<String>of();
+        var mayHearKeys =
+                !session.patterns().isEmpty()
+                        || session.channels().stream().anyMatch(KeyEvents::isChannel);
         return latest.hasOneWithoutUpdateSince(session.left())
+                || mayHearKeys && latest.hasKeyEventBeyond(session.seen())
                 || !latest.originsBeyond(session.seen()).stream()
                         .allMatch(origin -> quiet.contains(origin.name()));
     }

@@ -18,6 +18,9 @@ final class ToolCatchUp {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
+    /// The primary's answer needs time, however short `session.timeout` is.
+    private static final Duration LEAST_PATIENCE = Duration.ofSeconds(1);
+
     private final Client client;
     private final CompletableFuture<Optional<Answer>> refusal = new CompletableFuture<>();
 
@@ -51,7 +54,8 @@ final class ToolCatchUp {
                 };
         if (isOver) {
             refusal.complete(Optional.empty());
-        } else if (idle.compareTo(client.door().options().sessionTimeout()) > 0) {
+        } else if (idle.compareTo(client.door().options().sessionTimeout()) > 0
+                && idle.compareTo(LEAST_PATIENCE) > 0) {
             refusal.complete(Optional.of(lagging()));
         } else if (!client.hasLeft()) {
             var _ = client.later(LOOK_AGAIN, this::look);

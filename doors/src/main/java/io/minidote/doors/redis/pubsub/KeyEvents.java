@@ -140,7 +140,7 @@ public final class KeyEvents {
             case KeyChange.Changed changed -> {
                 said.forgetBefore(changed.first());
                 if (wantsChanges) {
-                    subscriptions.latest().noteUpdate();
+                    subscriptions.latest().noteKeyChange(changed.first());
                     if (!subscriptions.isEmpty()) {
                         events(changed).forEach(event -> tell(changed, event));
                     }
@@ -220,6 +220,11 @@ public final class KeyEvents {
     private void tell(Bytes prefix, KeyChange.OfKey notice, Bytes about, Bytes text) {
         var channel = ByteWriter.joined(prefix, notice.bucket(), BEHIND_BUCKET, about);
         subscriptions.announce(new Announcement(channel, text), Optional.of(notice.key()));
+    }
+
+    /// Whether a channel carries key events.
+    public static boolean isChannel(Bytes channel) {
+        return channel.startsWith(KEYSPACE) || channel.startsWith(KEYEVENT);
     }
 
     /// The key in the name of a channel such as `__keyspace@0__:key`.

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.pubsub;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.ReplicaAccess;
@@ -15,6 +16,9 @@ public final class LatestMessages {
     /// Covers each update that has caused a message, and perhaps a few later ones.
     private volatile VectorClock updates = VectorClock.EMPTY;
 
+    /// Covers each update that has caused a key event. Only one thread changes it.
+    private volatile VectorClock keyChanges = VectorClock.EMPTY;
+
     private volatile Instant withoutUpdate = Instant.MIN;
 
     LatestMessages(ReplicaAccess replica) {
@@ -26,6 +30,10 @@ public final class LatestMessages {
         updates = replica.view().clock();
     }
 
+    void noteKeyChange(Dot first) {
+        keyChanges = keyChanges.with(first);
+    }
+
     /// Notes a message that no update of this shard has caused, such as that of an expiry.
     public void noteWithoutUpdate() {
         withoutUpdate = replica.now();
@@ -34,6 +42,10 @@ public final class LatestMessages {
     /// The origins whose updates beyond a clock may have caused messages.
     public List<ReplicaId> originsBeyond(VectorClock seen) {
         return replica.view().membership().completed(seen).lacking(updates).replicas();
+    }
+
+    public boolean hasKeyEventBeyond(VectorClock seen) {
+        return !replica.view().membership().completed(seen).covers(keyChanges);
     }
 
     public boolean hasOneWithoutUpdateSince(Instant time) {
