@@ -24,7 +24,6 @@ import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -178,7 +177,7 @@ public final class AddWinsSet
 
     @Override
     public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
-        return Optional.of(contains(name) ? Set.of(name) : Set.of());
+        return Optional.of(contains(name) ? List.of(name) : List.of());
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -96,7 +95,7 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
 
     @Override
     public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
-        return Optional.of(contains(name) ? Set.of(name) : Set.of());
+        return Optional.of(contains(name) ? List.of(name) : List.of());
     }
 
     @Override

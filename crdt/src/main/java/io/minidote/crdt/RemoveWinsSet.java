@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -183,7 +182,7 @@ public record RemoveWinsSet(
 
     @Override
     public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
-        return Optional.of(contains(name) ? Set.of(name) : Set.of());
+        return Optional.of(contains(name) ? List.of(name) : List.of());
     }
 
     @Override

@@ -653,8 +653,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
-        var score = score(name);
-        return Optional.of(score.isPresent() ? Map.of(name, score.getAsDouble()) : Map.of());
+        var scores = new LinkedHashMap<Bytes, Double>();
+        score(name).ifPresent(score -> scores.put(name, score));
+        return Optional.of(scores);
     }
 
     @Override

@@ -17,7 +17,6 @@ import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -210,7 +209,7 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
 
     @Override
     public Optional<Object> valueOf(Bytes name, Consumer<Crdt<?, ?, ?>> nested) {
-        return Optional.of(contains(name) ? Set.of(name) : Set.of());
+        return Optional.of(contains(name) ? List.of(name) : List.of());
     }
 
     @Override
