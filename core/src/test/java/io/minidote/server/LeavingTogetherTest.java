@@ -3,6 +3,7 @@ package io.minidote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.replica.Change;
@@ -214,6 +215,31 @@ class LeavingTogetherTest extends RemovalScenario {
         leave("b");
         cluster.settle();
         assertThat(staying()).containsExactly(at("a"));
+    }
+
+    @Test
+    void theOnlyConfirmerOfALeavePassesItOnBeforeItsOwn() {
+        start("abc");
+        cluster.cut("a", "c");
+        cluster.settle();
+        leave("a", 29);
+        leave("b", 29);
+        cluster.fate =
+                message ->
+                        hasAnnounced("a")
+                                        && message.content() instanceof PeerMessage.Updates updates
+                                        && updates.origin().equals(at("a").id)
+                                        && message.to().equals("c")
+                                ? List.of()
+                                : List.of(message);
+        cluster.settle();
+        assertThat(at("a").answer("leave")).isEqualTo(LEFT);
+        assertThat(membership(at("c")).remains(at("a").id)).isTrue();
+        assertThat(hasAnnounced("b")).isFalse();
+
+        cluster.fate = List::of;
+        cluster.settle();
+        assertIsTheOnlyMember(at("c"));
     }
 
     @Test

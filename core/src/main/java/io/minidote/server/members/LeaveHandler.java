@@ -220,6 +220,7 @@ final class LeaveHandler {
         if (ticket.isEmpty() && mayIssue()) {
             takeTicket(leave);
         }
+        addConfirmedLeaves(leave);
         var earlier = earlierMember();
         var obstacle = earlier.map(it -> it + " leaves first").or(() -> behind(leave));
         if (obstacle.isEmpty() && ticket.isEmpty()) {
@@ -233,6 +234,15 @@ final class LeaveHandler {
             stay(leave, obstacle.orElse("its time is over"));
         } else if (obstacle.isEmpty() && issuesNextStep(leave)) {
             leave.needed = data.delivered();
+        }
+    }
+
+    /// A member may have left with only the confirmation of this hub.
+    private void addConfirmedLeaves(Leave leave) {
+        if (!peers.isEdge()) {
+            for (var leaver : data.membership().leaving().keySet()) {
+                leave.needed = leave.needed.with(leaver, data.delivered().get(leaver));
+            }
         }
     }
 
