@@ -365,6 +365,7 @@ public final class Replica {
                         life,
                         peers,
                         time,
+                        knowledge,
                         data,
                         exchange,
                         output,

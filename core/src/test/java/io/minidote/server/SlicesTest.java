@@ -193,6 +193,41 @@ class SlicesTest extends TransferScenario {
     }
 
     @Test
+    void neighboursAddNoCostToAnUplink() {
+        var alone = shop();
+        var tills = new ArrayList<Machine>();
+        for (var name : List.of("s1", "s2", "s3", "s4")) {
+            tills.add(edge(name, "kiel", tills.size() % 2 == 0 ? "a" : "b", SHOP));
+        }
+        pass(30_000);
+        // The hubs then send their skips at different times.
+        for (var till : tills) {
+            links.connect(till.id.name(), "a");
+            pass(6_000);
+        }
+        messages.clear();
+
+        for (var i = 0; i < 1_000; i++) {
+            (i % 2 == 0 ? a : b).update(count("foreign" + i % 10, 1));
+            pass(100);
+        }
+
+        assertThat(tills)
+                .allSatisfy(till ->
+                        assertThat(bytesOfUplink(till)).isLessThan(bytesOfUplink(alone) * 3 / 2));
+        pass(60_000);
+        assertThat(status(a).stable()).isEqualTo(a.view.clock());
+    }
+
+    private long bytesOfUplink(Machine edge) {
+        var ends = List.of("a", edge.id.name());
+        return messages.stream()
+                .filter(it -> ends.contains(it.from()) && ends.contains(it.to()))
+                .mapToLong(it -> it.bytes().length())
+                .sum();
+    }
+
+    @Test
     void sessionFromAHubNeedsNoGreeting() {
         var x = shop();
         var session = ((Response.Updated) b.update(count("foreign", 1))).clock();
@@ -447,6 +482,34 @@ class SlicesTest extends TransferScenario {
         }
 
         assertThat(b.value(counter("product:tea"))).isEqualTo(0L);
+    }
+
+    /// The other hub may have a higher stable clock, and would refuse that update from the uplink.
+    @Test
+    void uplinkRefusesAnUpdateThatLacksEventsWhichItsEdgeHasReported() {
+        var x = shop();
+        pass(30_000);
+        x.step(new Input.Capture());
+        var image = x.saved;
+        var logged = x.log.size();
+        cluster.cut("a", "b");
+        a.update(count("product:tea", 1));
+        pass(1_000);
+        assertThat(status(a).stable().covers(a.view.clock())).isFalse();
+        links.disconnect("x");
+        x.saved = image;
+        x.log.subList(logged, x.log.size()).clear();
+        x.restartAs(x.id);
+        assertThat(x.update(count("shop:sales", 1))).isInstanceOf(Response.Updated.class);
+
+        links.connect("x", "a");
+        pass(2_000);
+        assertThat(a.value(counter("shop:sales"))).isEqualTo(0L);
+
+        cluster.heal("a", "b");
+        pass(8_000);
+        assertThat(x.startOver).isTrue();
+        assertThat(List.of(a, b)).noneMatch(hub -> hub.startOver);
     }
 
     @Test

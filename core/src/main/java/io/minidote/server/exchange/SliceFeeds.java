@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A slice leaves for a transaction in scope, with a report that shows this replica's clock, or for
 /// a client that waits at the edge. So foreign writes cause no message. Between two such reports a
-/// hub [conceals][#conceals] its progress.
+/// hub [conceals][#conceals] its progress. An edge likewise conceals the [NeighbourSkips] from its
+/// uplink.
 ///
 /// As in [io.minidote.broadcast.AntiEntropy], a window limits the unacknowledged bytes, and a slice
 /// is sent again only after a probe has shown its loss.
@@ -99,6 +100,8 @@ public final class SliceFeeds {
     private final ScopeRules rules;
     private final Transit transit;
     private final SentBounds bounds;
+
+    private final NeighbourSkips neighbourSkips = new NeighbourSkips();
 
     /// By the names of the edges.
     private final Map<String, Feed> feeds = new TreeMap<>();
@@ -185,6 +188,18 @@ public final class SliceFeeds {
     /// A connection has begun or ended.
     public void reset(String peer) {
         feeds.remove(peer);
+        neighbourSkips.reveal();
+    }
+
+    /// This edge has received a slice, and applied what it could.
+    ///
+    /// @param before its clock before that
+    public void received(ReplicaId sender, VectorClock before, boolean hasOnlySkips) {
+        if (hasOnlySkips && peers.isEdge(sender)) {
+            neighbourSkips.skipped(before, data.delivered());
+        } else {
+            neighbourSkips.reveal(); // a hub awaits the acknowledgement
+        }
     }
 
     // --- reports
@@ -192,9 +207,11 @@ public final class SliceFeeds {
     /// Whether the next report to a peer may repeat the clocks of the last one, because nothing has
     /// happened in its scope.
     public boolean conceals(ReplicaId peer) {
+        if (peers.isEdge()) {
+            return neighbourSkips.areAllNews(peer, data.published().clock(), time.steady());
+        }
         var feed = feed(peer);
         return feed != null
-                && !peers.isEdge()
                 && feed.next == feed.queue.end()
                 && time.steady().isBefore(feed.concealedUntil);
     }
@@ -205,13 +222,20 @@ public final class SliceFeeds {
         if (feed != null) {
             feed.isSkipDue = true;
             pump(feed);
-            feed.concealedUntil = time.steady().plus(Uplinks.pause(limits.helloEvery()));
+            feed.concealedUntil = nextSkip();
+        } else if (rules.isScoped() && peers.isUplink(peer)) {
+            neighbourSkips.shown(peer, data.published().clock(), nextSkip());
         }
+    }
+
+    private Instant nextSkip() {
+        return time.steady().plus(Uplinks.pause(limits.helloEvery()));
     }
 
     /// The next reports show the published clock.
     public void revealAll() {
         feeds.values().forEach(feed -> feed.concealedUntil = Instant.MIN);
+        neighbourSkips.reveal();
     }
 
     // --- sending
@@ -244,7 +268,15 @@ public final class SliceFeeds {
             feed.sent = null;
             feed.next = 0;
             feed.isSkipDue = true;
-        } else if (!now.isBefore(feed.progressed.plus(transit.patience(name)))) {
+            return;
+        }
+        var patience = transit.patience(name);
+        if (transit.hasPassed(name, feed.inFlight.getLast().mark())) {
+            // Only the report is missing. A neighbour may have supplied the events of a lost slice.
+            feed.sent = null;
+            patience = Uplinks.pause(limits.helloEvery());
+        }
+        if (!now.isBefore(feed.progressed.plus(patience))) {
             var _ = transit.mayRepeat(name, transit.mark());
         }
     }

@@ -1,6 +1,7 @@
 package io.minidote.server.intake;
 
 import io.minidote.base.Capability;
+import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -9,6 +10,7 @@ import io.minidote.server.data.EdgeRights;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.integrity.HeldOrigins;
+import io.minidote.server.knowledge.Known;
 import io.minidote.transaction.Transaction;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 final class EdgeGate {
 
     private final ReplicaId self;
+    private final Known knowledge;
     private final Contents data;
     private final Inbox inbox;
     private final HeldOrigins heldOrigins;
@@ -34,11 +37,13 @@ final class EdgeGate {
 
     EdgeGate(
             ReplicaId self,
+            Known knowledge,
             Contents data,
             Inbox inbox,
             HeldOrigins heldOrigins,
             ReplicaOutput output) {
         this.self = self;
+        this.knowledge = knowledge;
         this.data = data;
         this.inbox = inbox;
         this.heldOrigins = heldOrigins;
@@ -63,6 +68,20 @@ final class EdgeGate {
         } else {
             handedIn.put(origin, frame.last());
         }
+    }
+
+    /// Whether an edge hands in a transaction that lacks events which its origin has reported.
+    /// These may be stable at another hub, which would then refuse the history of this one.
+    boolean contradictsReport(ReplicaId from, Arrival<Transaction> arrival) {
+        var membership = data.membership();
+        if (!membership.isEdge(from) || membership.isEdge(self) || arrival.read().isEmpty()) {
+            return false;
+        }
+        var tagged = arrival.read().get().tagged();
+        var origin = tagged.first().replica();
+        return tagged.first().counter() == inbox.tail(origin).counter() + 1
+                && judges(origin)
+                && !tagged.seen().covers(knowledge.counted(origin));
     }
 
     /// Whether a transaction may be taken in or delivered. Only at its delivery are the role of its

@@ -21,6 +21,7 @@ import io.minidote.server.exchange.Exchange;
 import io.minidote.server.integrity.FalseHistories;
 import io.minidote.server.integrity.HeldOrigins;
 import io.minidote.server.integrity.HistoryConflicts;
+import io.minidote.server.knowledge.Known;
 import io.minidote.server.life.LifeState;
 import io.minidote.server.life.UpdateFailed;
 import io.minidote.server.life.Work;
@@ -95,6 +96,7 @@ public final class RemoteApplier {
             LifeState life,
             Presence peers,
             Times time,
+            Known knowledge,
             Contents data,
             Exchange exchange,
             ReplicaOutput output,
@@ -127,7 +129,7 @@ public final class RemoteApplier {
         this.conflicts = conflicts;
         this.admissions = admissions;
         this.peerReports = peerReports;
-        gate = new EdgeGate(self, data, inbox, heldOrigins, output);
+        gate = new EdgeGate(self, knowledge, data, inbox, heldOrigins, output);
         overdraft = new Overdraft(settings.eviction(), peers, time, data, exchange, output);
         inbox.checkTwice(gate::passes);
         slices =
@@ -135,7 +137,7 @@ public final class RemoteApplier {
                         data,
                         inbox,
                         output,
-                        exchange.scopes(),
+                        exchange,
                         histories,
                         (from, frame) -> receive(from, from, Arrival.unread(frame)));
         briefs =
@@ -378,7 +380,10 @@ public final class RemoteApplier {
                 return dropForRoom();
             }
             gate.arrives(via, frame);
-            receipt = inbox.receive(decoded, this::deliver);
+            receipt =
+                    gate.contradictsReport(via, decoded)
+                            ? Receipt.UNSEEN_STABLE
+                            : inbox.receive(decoded, this::deliver);
         } catch (FrameReservation.Missing missing) {
             dropFor(missing);
             return false;

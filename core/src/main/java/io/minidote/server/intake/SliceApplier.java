@@ -15,6 +15,7 @@ import io.minidote.codec.SliceCodec;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.Inbox;
 import io.minidote.server.data.ReplicaOutput;
+import io.minidote.server.exchange.Exchange;
 import io.minidote.server.exchange.ScopeRules;
 import io.minidote.server.integrity.FalseHistories;
 import io.minidote.transaction.Transaction;
@@ -37,6 +38,7 @@ final class SliceApplier {
     private final Contents data;
     private final Inbox inbox;
     private final ReplicaOutput output;
+    private final Exchange exchange;
     private final ScopeRules rules;
     private final FalseHistories histories;
     private final BiPredicate<ReplicaId, Frame> receive;
@@ -51,13 +53,14 @@ final class SliceApplier {
             Contents data,
             Inbox inbox,
             ReplicaOutput output,
-            ScopeRules rules,
+            Exchange exchange,
             FalseHistories histories,
             BiPredicate<ReplicaId, Frame> receive) {
         this.data = data;
         this.inbox = inbox;
         this.output = output;
-        this.rules = rules;
+        this.exchange = exchange;
+        rules = exchange.scopes();
         this.histories = histories;
         this.receive = receive;
     }
@@ -70,9 +73,14 @@ final class SliceApplier {
     /// missing.
     void receive(ReplicaId from, PeerMessage.Slice message) {
         var slice = read(from, message);
-        if (slice == null || !data.delivered().covers(slice.since()) || !continues(from, slice)) {
-            return;
+        var before = data.delivered();
+        if (slice != null && before.covers(slice.since()) && continues(from, slice)) {
+            apply(from, message, slice);
         }
+        exchange.slices().received(from, before, slice != null && slice.steps().isEmpty());
+    }
+
+    private void apply(ReplicaId from, PeerMessage.Slice message, SliceContent slice) {
         // A skipped event may be later than the step that follows it.
         inbox.follow(message.time());
         for (var step : slice.steps()) {

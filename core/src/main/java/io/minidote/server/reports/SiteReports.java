@@ -201,7 +201,7 @@ final class SiteReports {
         }
     }
 
-    /// The earlier clocks of a channel, if the peer is a scoped edge that need not skip yet.
+    /// The earlier clocks of a channel, if only foreign events have followed on a scoped uplink.
     private Optional<ReportChannel.Content> concealed(ReportChannel channel, ReportState state) {
         if (!exchange.slices().conceals(channel.peer)) {
             return Optional.empty();
