@@ -67,12 +67,24 @@ public record EdgeScope(
     }
 
     private static <P extends Comparable<P>> List<P> widest(List<P> all, BiPredicate<P, P> covers) {
-        return all.stream()
-                .filter(one ->
-                        all.stream().noneMatch(wide -> !wide.equals(one) && covers.test(wide, one)))
-                .distinct()
-                .sorted()
-                .toList();
+        var widest = new ArrayList<P>();
+        for (var pattern : all) {
+            if (!isCovered(pattern, widest, covers)) {
+                widest.removeIf(narrow -> covers.test(pattern, narrow));
+                widest.add(pattern);
+            }
+        }
+        widest.sort(null);
+        return List.copyOf(widest);
+    }
+
+    private static <P> boolean isCovered(P pattern, List<P> others, BiPredicate<P, P> covers) {
+        for (var other : others) {
+            if (covers.test(other, pattern)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean isAll() {
