@@ -311,6 +311,30 @@ class SlicesTest extends TransferScenario {
     }
 
     @Test
+    void slicesThatOvertakeEachOtherAreNotSentAgain() {
+        var x = shop();
+        var routes = cluster.fate;
+        var held = new ArrayList<Message>();
+        cluster.fate =
+                it ->
+                        it.content() instanceof PeerMessage.Slice && held.add(it)
+                                ? List.of()
+                                : routes.apply(it);
+        for (var i = 0; i < 3; i++) {
+            a.update(count("product:tea", 1));
+            cluster.deliverAll();
+        }
+
+        assertThat(held).hasSize(3);
+        for (var slice : held.reversed()) {
+            var cluster = a.view.membership().cluster();
+            x.step(new Input.Received(new Envelope(a.id, cluster, slice.content())));
+        }
+
+        assertThat(x.value(counter("product:tea"))).isEqualTo(3L);
+    }
+
+    @Test
     void stateKeepsTheRequestIdsOfTheEdge() {
         var x = shop();
         var sale =

@@ -134,6 +134,7 @@ public final class RemoteApplier {
         inbox.checkTwice(gate::passes);
         slices =
                 new SliceApplier(
+                        settings.limits(),
                         data,
                         inbox,
                         output,

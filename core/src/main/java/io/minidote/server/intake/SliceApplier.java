@@ -2,6 +2,7 @@ package io.minidote.server.intake;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.SliceContent;
@@ -19,8 +20,10 @@ import io.minidote.server.exchange.Exchange;
 import io.minidote.server.exchange.ScopeRules;
 import io.minidote.server.integrity.FalseHistories;
 import io.minidote.transaction.Transaction;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,10 @@ final class SliceApplier {
     /// The latest slice of a sender.
     private record Chain(ReplicaId sender, int number, VectorClock end) {}
 
+    /// The maximum number of slices of a sender that wait for an earlier one.
+    private static final int MOST_EARLY = 16;
+
+    private final int messageBytes;
     private final Contents data;
     private final Inbox inbox;
     private final ReplicaOutput output;
@@ -46,16 +53,22 @@ final class SliceApplier {
     /// By the names of the senders.
     private final Map<String, Chain> chains = new TreeMap<>();
 
+    /// The slices that have overtaken the one before them, by sender and number. Without them a
+    /// link that reorders would deliver one slice for each probe.
+    private final Map<String, SequencedMap<Integer, PeerMessage.Slice>> early = new TreeMap<>();
+
     private long malformed;
 
     /// @param receive takes in a frame of a peer, and returns whether it was new
     SliceApplier(
+            ExchangeLimits limits,
             Contents data,
             Inbox inbox,
             ReplicaOutput output,
             Exchange exchange,
             FalseHistories histories,
             BiPredicate<ReplicaId, Frame> receive) {
+        messageBytes = limits.messageBytes();
         this.data = data;
         this.inbox = inbox;
         this.output = output;
@@ -69,9 +82,26 @@ final class SliceApplier {
         return malformed;
     }
 
+    void receive(ReplicaId from, PeerMessage.Slice message) {
+        var waiting = early.computeIfAbsent(from.name(), _ -> new LinkedHashMap<>());
+        if (base(from, message) == null) {
+            if (message.content().length() <= 2 * messageBytes) {
+                waiting.put(message.number(), message);
+            }
+            if (waiting.size() > MOST_EARLY) {
+                waiting.pollFirstEntry();
+            }
+            exchange.slices().received(from, data.delivered(), false);
+            return;
+        }
+        for (var next = message; next != null; next = waiting.remove(next.number() + 1)) {
+            receiveInOrder(from, next);
+        }
+    }
+
     /// Applies a slice up to its first frame that is refused. The sender's next probe shows what is
     /// missing.
-    void receive(ReplicaId from, PeerMessage.Slice message) {
+    private void receiveInOrder(ReplicaId from, PeerMessage.Slice message) {
         var slice = read(from, message);
         var before = data.delivered();
         if (slice != null && before.covers(slice.since()) && continues(from, slice)) {
@@ -92,19 +122,22 @@ final class SliceApplier {
         var _ = skipTo(from, slice.upTo(), message.time());
     }
 
-    /// Null if the slice before it is missing.
-    private @Nullable SliceContent read(ReplicaId from, PeerMessage.Slice message) {
-        var chain = chains.get(from.name());
-        var base = VectorClock.EMPTY;
-        if (message.scope().isEmpty()) {
-            if (chain == null
-                    || !chain.sender().equals(from)
-                    || chain.number() + 1 != message.number()) {
-                return null;
-            }
-            base = chain.end();
+    /// The clock against which a slice is encoded; null if the slice before it is missing.
+    private @Nullable VectorClock base(ReplicaId from, PeerMessage.Slice message) {
+        if (message.scope().isPresent()) {
+            return VectorClock.EMPTY;
         }
-        var slice = value(SliceCodec.read(message.content(), base));
+        var chain = chains.get(from.name());
+        return chain != null
+                        && chain.sender().equals(from)
+                        && chain.number() + 1 == message.number()
+                ? chain.end()
+                : null;
+    }
+
+    private @Nullable SliceContent read(ReplicaId from, PeerMessage.Slice message) {
+        var base = base(from, message);
+        var slice = base == null ? null : value(SliceCodec.read(message.content(), base));
         if (slice != null) {
             chains.put(from.name(), new Chain(from, message.number(), slice.upTo()));
         }
