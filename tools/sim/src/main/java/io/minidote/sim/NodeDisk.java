@@ -178,7 +178,12 @@ final class NodeDisk {
                 taken += frame.bytes().length() + FRAME_OVERHEAD;
             }
         }
-        return taken > 0 && taken + transactionBytes + FRAME_OVERHEAD > room;
+        return taken > 0 && isShort(room - taken);
+    }
+
+    /// Whether a transaction of the greatest length has no room.
+    boolean isShort(long room) {
+        return transactionBytes + FRAME_OVERHEAD > room;
     }
 
     void append(List<Frame> group) throws IOException {

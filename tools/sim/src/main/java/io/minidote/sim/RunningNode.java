@@ -399,6 +399,9 @@ final class RunningNode {
     private void step() throws IOException {
         var now = node.clock().now();
         var tick = new Input.Tick(now, node.clock().timeOfDay());
+        if (run.isCalm && disk.isShort(log.room())) {
+            log.prepareSpare(); // a real node never refuses a write for a late spare
+        }
         var room = log.room();
         var lacksRoom = false;
         try {

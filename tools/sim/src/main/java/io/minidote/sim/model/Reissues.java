@@ -149,6 +149,7 @@ record Reissues(Commits commits) {
     /// Whether an object may have another result than after a healed partition.
     private boolean isOpen(Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
         return restsOnMissing(place, type, reissue)
+                || restsOnRevived(place, type, reissue)
                 || hasStatedConflict(place, type, late, healed(reissue, late));
     }
 
@@ -228,6 +229,27 @@ record Reissues(Commits commits) {
                 .map(Update::commit)
                 .filter(reissue.original::saw)
                 .anyMatch(seen -> seen.original.issues.stream().noneMatch(reissue::saw));
+    }
+
+    /// Whether the original had seen a deletion win against an update of its replica. The reissue
+    /// of that update follows the deletion, so the original has found less to change.
+    private static boolean restsOnRevived(Place place, DataType<?, ?, ?> type, Commit reissue) {
+        var original = reissue.original;
+        var deletions =
+                Stream.of(place, place.key())
+                        .flatMap(it -> it.updates(Deletions.TYPE).stream())
+                        .map(Update::commit)
+                        .filter(it -> hasSeen(original, it))
+                        .toList();
+        return place.updates(type).stream()
+                .map(Update::commit)
+                .filter(it -> it.isReissue() && reissue.saw(it) && hasSeen(original, it))
+                .anyMatch(revived ->
+                        deletions.stream()
+                                .anyMatch(it ->
+                                        it != revived
+                                                && revived.saw(it)
+                                                && !hasSeen(revived.original, it)));
     }
 
     private boolean hasStatedConflict(
