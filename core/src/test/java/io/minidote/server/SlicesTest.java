@@ -175,6 +175,38 @@ class SlicesTest extends TransferScenario {
     }
 
     @Test
+    void firstCopyAndMemoryFollowTheScope() {
+        fill("product:", 100);
+        var before = shop();
+        var copy = bytesOfState(before);
+        var weight = before.view.objects().weight();
+
+        fill("foreign:", 10_000);
+        var after = edge("y", "", "a", SHOP);
+
+        assertThat(copy).isGreaterThan(100 * 100);
+        assertThat(bytesOfState(after)).isBetween(copy, 2 * copy);
+        assertThat(after.view.objects().weight()).isBetween(weight, 2 * weight);
+    }
+
+    private void fill(String prefix, int keys) {
+        for (var i = 0; i < keys; i += 100) {
+            a.update(
+                    IntStream.range(i, i + 100)
+                            .mapToObj(key -> assign(BUCKET, prefix + key, "v".repeat(100)))
+                            .toArray(Change<?, ?, ?>[]::new));
+        }
+        pass(1_000);
+    }
+
+    private long bytesOfState(Machine edge) {
+        return to(edge).stream()
+                .filter(it -> it.content() instanceof PeerMessage.State)
+                .mapToLong(it -> it.bytes().length())
+                .sum();
+    }
+
+    @Test
     void foreignWritesCostAtMostTwentyBytesASecond() {
         var x = shop();
         pass(30_000);
