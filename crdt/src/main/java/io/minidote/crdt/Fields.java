@@ -179,16 +179,16 @@ record Fields(
         return effect(field, get(field).confirm(effect.effect(), self));
     }
 
-    /// See [Crdt#underRules]. Only the rules of edits read the object, so no other is looked up.
+    /// See [Crdt#underRules]. Assignments and increments of strings are frequent, and their rules
+    /// need no look at the object.
     <S extends Crdt<S, O, E>, O, E> Field.Effect<S, O, E> underRules(
             Field.Effect<S, O, E> effect, Stamp stamp, int level) {
         var field = effect.field();
         var inner = effect.effect();
-        var mayEdit =
-                inner instanceof StringValue.Effect.Edited
-                        || inner instanceof Field.Effect
-                        || inner instanceof RecursiveResetMap.Effect.Update;
-        var ruled = (mayEdit ? get(field) : field.type().empty()).underRules(inner, stamp, level);
+        var isBlind =
+                inner instanceof StringValue.Effect.Assign
+                        || inner instanceof StringValue.Effect.Increment;
+        var ruled = (isBlind ? field.type().empty() : get(field)).underRules(inner, stamp, level);
         return ruled == inner ? effect : new Field.Effect<>(field, ruled);
     }
 

@@ -384,4 +384,17 @@ class MinidoteTest {
                     .containsExactly("minidote-quito");
         }
     }
+
+    @Test
+    void listInAMapMovesItsElements() {
+        try (var db = Minidote.inMemory()) {
+            var map = db.map("b", "k");
+            for (var items : List.of(map.sequence("list"), map.map("inner").sequence("list"))) {
+                items.insert(0, "x", "y", "z");
+                items.move(2, 1, 0);
+                items.move(0, 2, -1);
+                assertThat(items.text()).isEqualTo("yzx");
+            }
+        }
+    }
 }

@@ -68,16 +68,7 @@ public record Execution(
                 .filter(step -> !step.changesLife())
                 .forEach(step -> last.put(step.location(), step));
         return !logged.stream().allMatch(Removals::needsNoClient)
-                || last.values().stream().allMatch(step -> isLogged(step, logged))
-                        && logged.stream().allMatch(this::mayRemove);
-    }
-
-    /// A request that only changes the life of an empty key removes no content there.
-    private boolean mayRemove(Effect<?, ?, ?> removal) {
-        return removal.key().type() == Expiry.TYPE
-                || steps.stream()
-                        .filter(step -> step.location().equals(Location.of(removal.key())))
-                        .anyMatch(step -> step.sawContent || step.key.type() != Expiry.TYPE);
+                || last.values().stream().allMatch(step -> isLogged(step, logged));
     }
 
     private boolean changes(Location key) {
