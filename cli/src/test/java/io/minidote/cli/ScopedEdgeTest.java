@@ -186,6 +186,44 @@ class ScopedEdgeTest {
     }
 
     @Test
+    void strongWritesFindOnlyTheScriptsOfTheEdge() throws IOException {
+        var foreign = call(hub, "SCRIPT|LOAD|return 'secret'").text();
+        var own = call(edge, "SCRIPT|LOAD|return redis.call('incr', KEYS[1])").text();
+        var later = "return 'loaded in the transaction'";
+        var ofLater = call(hub, "SCRIPT|LOAD|" + later).text();
+
+        assertThat(call(edge, "EVALSHA|" + own + "|1|own:lock4")).isEqualTo(new Reply.Number(1));
+        assertThat(call(edge, "EVALSHA|" + foreign + "|1|own:lock4"))
+                .asString()
+                .contains("NOSCRIPT");
+        var replies =
+                call(
+                        edge,
+                        "MULTI",
+                        "INCR|own:lock4",
+                        "SCRIPT|EXISTS|" + foreign + "|" + own,
+                        "SCRIPT|SHOW|" + foreign,
+                        "EVALSHA_RO|" + foreign + "|0",
+                        "SCRIPT|LOAD|" + later,
+                        "EVALSHA|" + ofLater + "|0",
+                        "EXEC");
+        assertThat(replies).asString().contains("loaded in the").doesNotContain("secret");
+        assertThat(((Reply.Many) replies).replies().get(1))
+                .isEqualTo(new Reply.Many(List.of(new Reply.Number(0), new Reply.Number(1))));
+    }
+
+    @Test
+    void defaultUserOfTheHubsDoesNotLimitStrongWrites() throws IOException {
+        call(hub, "ACL|SETUSER|default|-append");
+        try {
+            assertThat(call(hub, "APPEND|own:lock5|x")).asString().contains("NOPERM");
+            assertThat(call(edge, "APPEND|own:lock5|x")).isEqualTo(new Reply.Number(1));
+        } finally {
+            call(hub, "ACL|SETUSER|default|+@all");
+        }
+    }
+
+    @Test
     void httpAndJavaAreRefusedToo() throws Exception {
         try (var http = HttpClient.newHttpClient()) {
             for (var path : List.of("objects/0/string/other:1", "keys/0/other:1")) {

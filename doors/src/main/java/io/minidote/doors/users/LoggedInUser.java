@@ -16,9 +16,14 @@ public final class LoggedInUser {
     private final Users users;
     private final Bytes name;
     private final Key<MultiValueRegister, Operation, Operation> key;
+
+    /// False if the data here has another user under this name.
+    private final boolean isStored;
+
     private volatile Known known;
 
-    LoggedInUser(Users users, Bytes name) {
+    LoggedInUser(Users users, Bytes name, boolean isStored) {
+        this.isStored = isStored;
         this.users = users;
         this.name = name;
         key = Users.key(name);
@@ -36,7 +41,7 @@ public final class LoggedInUser {
     public Optional<User> in(UserData data) {
         var here = known;
         var moment = data.moment();
-        if (here.moment() == moment) {
+        if (here.moment() == moment || !isStored) {
             return here.user();
         }
         var state = data.read(key);

@@ -113,7 +113,12 @@ public final class Users implements AutoCloseable {
 
     /// A client that has logged in as this user.
     public LoggedInUser identity(Bytes name) {
-        return identities.computeIfAbsent(name, _ -> new LoggedInUser(this, name));
+        return identities.computeIfAbsent(name, _ -> new LoggedInUser(this, name, true));
+    }
+
+    /// The user `default` of an edge with a scope, which no change at a hub reaches.
+    public LoggedInUser defaultOfEdges() {
+        return new LoggedInUser(this, DEFAULT, false);
     }
 
     // --- users

@@ -30,9 +30,13 @@ public sealed class UserRights implements Permissions permits Login {
 
     /// @param description of the client, for the log of denials
     public UserRights(Users users, Bytes name, Supplier<String> description) {
+        this(users, users.identity(name), description);
+    }
+
+    public UserRights(Users users, LoggedInUser identity, Supplier<String> description) {
         this.users = users;
         this.description = description;
-        identity = users.identity(name);
+        this.identity = identity;
     }
 
     final void become(Bytes name) {

@@ -11,6 +11,7 @@ import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
+import io.minidote.scope.EdgeScope;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -258,6 +259,10 @@ public final class PatientClient {
 
     public View view() {
         return replica.view();
+    }
+
+    public EdgeScope scope() {
+        return replica.scope();
     }
 
     public void flush() {

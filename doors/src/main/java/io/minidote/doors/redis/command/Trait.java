@@ -64,6 +64,9 @@ public enum Trait implements Fact {
     /// Word 1 is the hash of a script.
     NAMES_SCRIPT,
 
+    /// The words from 2 on are hashes of scripts.
+    SHOWS_SCRIPTS,
+
     /// Its keys are those that a script declares.
     DECLARES_KEYS,
 

@@ -110,14 +110,16 @@ public final class Scripts {
                     showing(
                             "script|exists sha1 [sha1 …]",
                             "Tells which scripts can be run by their SHA1.",
-                            Scripts::exist),
+                            Scripts::exist,
+                            Trait.SHOWS_SCRIPTS),
                     showing(
                             "script|show sha1",
                             "Returns the text of a script.",
                             (context, request) ->
                                     text(context, request, request.word(2))
                                             .<Answer>map(Answer.Bulk::new)
-                                            .orElse(NO_SCRIPT)),
+                                            .orElse(NO_SCRIPT),
+                            Trait.SHOWS_SCRIPTS),
                     managing(
                             "script|flush [ASYNC|SYNC]",
                             "Forgets all scripts at this replica; others keep those that they ran lately.",
@@ -172,7 +174,7 @@ public final class Scripts {
 
     // --- known scripts
 
-    private static Optional<Bytes> text(ReadContext context, Request request, Bytes given) {
+    static Optional<Bytes> text(ReadContext context, Request request, Bytes given) {
         var hash = lower(given);
         return ScriptContext.of(request)
                 .scripts()
@@ -219,7 +221,7 @@ public final class Scripts {
         }
     }
 
-    private static Bytes lower(Bytes hash) {
+    static Bytes lower(Bytes hash) {
         return Bytes.of(hash.text().toLowerCase(Locale.ROOT));
     }
 

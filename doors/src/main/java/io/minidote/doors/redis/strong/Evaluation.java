@@ -29,14 +29,19 @@ public final class Evaluation implements Function<Bytes, Intent> {
     /// Maximum number of users whose parsed rights are kept.
     private static final int USERS = 1_000;
 
+    /// The client in the log of denials.
+    private static final String CLIENT = "a forwarded strong write";
+
     private final ScriptContext door;
     private final Users users;
     private final Map<Bytes, UserRights> rights = new HashMap<>();
+    private final UserRights defaultOfEdges;
     private final RespWriter writer;
 
     public Evaluation(ScriptContext door, Users users) {
         this.door = door;
         this.users = users;
+        defaultOfEdges = new UserRights(users, users.defaultOfEdges(), () -> CLIENT);
         writer = new RespWriter(door.options().limits().clientOutput());
     }
 
@@ -63,14 +68,13 @@ public final class Evaluation implements Function<Bytes, Intent> {
         if (rights.size() == USERS) {
             rights.clear();
         }
-        return rights.computeIfAbsent(
-                user, name -> new UserRights(users, name, () -> "a forwarded strong write"));
+        return rights.computeIfAbsent(user, name -> new UserRights(users, name, () -> CLIENT));
     }
 
     private Intent encoding(Forwarded forwarded, Forwarded.Sender sender) {
         var byCommand = forwarded.kind() != Forwarded.Kind.COMMAND;
         return writing -> {
-            var outcome = run(forwarded, writing);
+            var outcome = run(forwarded, sender, writing);
             return outcome instanceof Intent.Outcome.Done(Answer answer)
                     ? new Intent.Outcome.Done(
                             LeaderReply.write(answer, byCommand, sender.protocol(), writer))
@@ -81,7 +85,7 @@ public final class Evaluation implements Function<Bytes, Intent> {
     private Intent once(Forwarded forwarded, Forwarded.Sender sender) {
         Intent intent =
                 writing -> {
-                    var outcome = run(forwarded, writing);
+                    var outcome = run(forwarded, sender, writing);
                     return outcome instanceof Intent.Outcome.Done(Answer answer)
                                     && StoredReply.isNothing(answer)
                             ? LeaderReply.unkept(answer)
@@ -91,7 +95,9 @@ public final class Evaluation implements Function<Bytes, Intent> {
                 sender.id().orElseThrow(), answer -> StoredReply.write((Answer) answer, writer));
     }
 
-    private Intent.Outcome run(Forwarded forwarded, Writing writing) {
+    private Intent.Outcome run(Forwarded sent, Forwarded.Sender sender, Writing writing) {
+        var isOfEdge = sender.user().equals(Users.DEFAULT) && !writing.conditions().scope().isAll();
+        var forwarded = isOfEdge ? sent.as(defaultOfEdges) : sent;
         var attempt = new Attempt(writing);
         if (forwarded.kind() == Forwarded.Kind.COMMAND) {
             var answer =

@@ -64,6 +64,21 @@ public record Forwarded(Kind kind, List<Request> requests, List<ReadMark> watche
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
+    /// The same requests with other rights.
+    Forwarded as(Permissions rights) {
+        var others =
+                requests.stream()
+                        .map(it ->
+                                new Request(
+                                        it.bucket(),
+                                        it.from(0).toArray(Bytes[]::new),
+                                        it.seed(),
+                                        it.door(),
+                                        Optional.of(rights)))
+                        .toList();
+        return new Forwarded(kind, others, watched);
+    }
+
     Bytes write(Sender sender) {
         var out = new CausalWriter();
         sender.write(out);

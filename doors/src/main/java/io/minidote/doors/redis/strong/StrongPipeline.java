@@ -2,6 +2,7 @@ package io.minidote.doors.redis.strong;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.script.ForeignScripts;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
@@ -127,7 +128,7 @@ public final class StrongPipeline {
         for (var left = forwardable(); left > 0; left--) {
             var step = steps.remove();
             run.add(step);
-            commands.add(step.call().forwarded().write(step.sender));
+            commands.add(inScope(step.call().forwarded()).write(step.sender));
             hasLocal |= step.placement.isLocal();
         }
         if (run.isEmpty()) {
@@ -140,6 +141,15 @@ public final class StrongPipeline {
                         commands,
                         sending(hasLocal, response -> forwarded(run, response)));
         return true;
+    }
+
+    private Forwarded inScope(Forwarded call) {
+        return asker.replica().scope().functions()
+                ? call
+                : new Forwarded(
+                        call.kind(),
+                        ForeignScripts.hide(call.requests(), asker.scripts()),
+                        call.watched());
     }
 
     /// The number of steps that can go to the leader now. The last of them is strong.
