@@ -430,6 +430,31 @@ class SlicesTest extends TransferScenario {
         assertThat(status(first).faults().forks()).isEmpty();
     }
 
+    @Test
+    void edgeWithAnUplinkNeedsNoStateOfANeighbourThatHasMergedOne() {
+        var first = edge("s1", "kiel", "a", SHOP);
+        var second = edge("s2", "kiel", "b", SHOP);
+        links.disconnect("s1");
+        cluster.cut("s1", "s2");
+        writeForeign(a);
+        pass(1_000);
+        a.update(count("foreign", 1));
+        a.prune();
+        links.introduce("a");
+        links.connect("s1", "a");
+        pass(5_000);
+        assertThat(states(first)).isEqualTo(2);
+        assertThat(second.view.clock().covers(first.view.clock())).isFalse();
+
+        cluster.heal("s1", "s2");
+        pass(3_000);
+        first.update(count("shop:sales", 1));
+        pass(1_000);
+
+        assertThat(second.value(counter("shop:sales"))).isEqualTo(1L);
+        assertThat(states(second)).isOne();
+    }
+
     /// The till s1 has died offline, and only s2 has its last sale.
     private Machine neighbourOfADeadTill() {
         var dead = edge("s1", "kiel", "a", SHOP);
@@ -566,6 +591,45 @@ class SlicesTest extends TransferScenario {
         pass(8_000);
         assertThat(x.startOver).isTrue();
         assertThat(List.of(a, b)).noneMatch(hub -> hub.startOver);
+    }
+
+    @Test
+    void twoVersionsOfAnUpdateOfAnEdgeLeaveTheFramesOfHubsEqual() {
+        var x = shop();
+        var y = edge("y", "", "a", SHOP);
+        edge("z", "", "b", SHOP).update(count("shop:sales", 1));
+        List.of(b, x, y, a).forEach(it -> it.update(count("shop:sales", 1)));
+        pass(30_000);
+        a.update(count("product:tea", 1));
+        pass(1_000);
+        x.step(new Input.Capture());
+        var image = x.saved;
+        var logged = x.log.size();
+        cluster.cut("a", "b");
+        y.update(count("shop:sales", 1));
+        cluster.deliverAll();
+        x.update(count("shop:sales", 1));
+        cluster.deliverAll();
+        links.disconnect("x");
+        x.saved = image;
+        x.log.subList(logged, x.log.size()).clear();
+        x.restartAs(x.id);
+        x.update(count("shop:sales", 2));
+        for (var edge : List.of(x, y)) {
+            var own =
+                    edge.log.reversed().stream().filter(it -> it.first().replica().equals(edge.id));
+            var handedIn = new PeerMessage.Updates(edge.id, own.limit(1).toList(), false);
+            b.step(
+                    new Input.Received(
+                            new Envelope(edge.id, b.view.membership().cluster(), handedIn)));
+        }
+        assertThat(b.view.clock()).isEqualTo(a.view.clock());
+
+        cluster.cut.clear();
+        a.update(count("foreign", 1));
+        cluster.deliverAll();
+
+        assertThat(b.log.getLast()).isEqualTo(a.log.getLast());
     }
 
     @Test

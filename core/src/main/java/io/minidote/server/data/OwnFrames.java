@@ -41,10 +41,17 @@ final class OwnFrames {
         }
         var before = data.head(self);
         var direct = data.followers.directDependencies();
-        return !direct.isEmpty() && remembers(direct)
+        return !direct.isEmpty() && remembers(direct) && !hasScopedEdge(direct)
                 ? new OwnFrame(
                         whole, Optional.of(BriefCodec.write(tagged, before, direct, this::past)))
                 : OwnFrame.of(whole);
+    }
+
+    /// An altered edge may give each hub another clock for one update. A brief frame that rests on
+    /// that clock would then differ among the hubs, too.
+    private boolean hasScopedEdge(VectorClock direct) {
+        var membership = data.membership();
+        return membership.hasEdges() && direct.replicas().stream().anyMatch(membership::isScoped);
     }
 
     private boolean remembers(VectorClock direct) {

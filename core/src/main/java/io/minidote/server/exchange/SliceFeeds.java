@@ -1,5 +1,6 @@
 package io.minidote.server.exchange;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.SentBounds;
@@ -124,7 +125,7 @@ public final class SliceFeeds {
             Transit transit,
             SentBounds bounds) {
         limits = settings.limits();
-        chains = Long.hashCode(settings.freshCluster());
+        chains = Long.hashCode(Bytes.of("chains").hash(settings.freshCluster()));
         this.peers = peers;
         this.time = time;
         this.knowledge = knowledge;

@@ -87,6 +87,7 @@ public final class MergeHandler {
     private final Evictor evictor;
     private final ExpiryCollector expiries;
     private final RemoteApplier remoteApplier;
+    private final UplinkFirst uplinkFirst;
 
     private @Nullable Merging merging;
 
@@ -153,6 +154,7 @@ public final class MergeHandler {
         this.accusations = accusations;
         this.histories = histories;
         this.remoteApplier = remoteApplier;
+        uplinkFirst = new UplinkFirst(peers, time, exchange.scopes(), output);
         turns = new PauseTurns(self, settings, life, peers, time, exchange, output);
     }
 
@@ -231,7 +233,8 @@ public final class MergeHandler {
         if (taken.get(origin) + 1 >= pruned.wholeFrom()
                 || origin.equals(self)
                 || merging != null
-                || pause != null) {
+                || pause != null
+                || uplinkFirst.asksFor(peer, pruned)) {
             return;
         }
         exchange.fetcher().giveUpLogOf(peer);
