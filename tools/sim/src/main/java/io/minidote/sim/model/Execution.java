@@ -2,6 +2,7 @@ package io.minidote.sim.model;
 
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.state.Location;
@@ -31,7 +32,7 @@ public record Execution(
     /// An operation, and what its client could see.
     ///
     /// @param effect null if the replica has said that it changes nothing
-    /// @param sawContent whether the key had an object that can expire
+    /// @param saw the types of the objects at the key
     /// @param isStrong whether the key is strong
     /// @param before the value of a list or document before the operation; else null
     /// @param after the same after the operation
@@ -39,13 +40,18 @@ public record Execution(
             Key<?, ?, ?> key,
             Object operation,
             @Nullable Object effect,
-            boolean sawContent,
+            List<DataType<?, ?, ?>> saw,
             boolean isStrong,
             @Nullable Object before,
             @Nullable Object after) {
 
         Location location() {
             return Location.of(key);
+        }
+
+        /// Whether the key had an object that can expire.
+        boolean sawContent() {
+            return saw.stream().anyMatch(Meanings::expires);
         }
 
         /// Whether it is about the time to live of a key or a field.
@@ -71,8 +77,11 @@ public record Execution(
                 || last.values().stream().allMatch(step -> isLogged(step, logged));
     }
 
+    /// A life alone changes nothing at a key without objects.
     private boolean changes(Location key) {
-        return steps.stream().anyMatch(step -> step.effect != null && step.location().equals(key));
+        return steps.stream()
+                .filter(step -> step.effect != null && step.location().equals(key))
+                .anyMatch(step -> step.key.type() != Expiry.TYPE || !step.saw.isEmpty());
     }
 
     private static boolean isLogged(Step step, List<Effect<?, ?, ?>> logged) {

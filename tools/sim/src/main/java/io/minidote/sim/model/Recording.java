@@ -100,7 +100,7 @@ public final class Recording implements Writing {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
-        var sawContent = types(key.bucket(), key.key()).stream().anyMatch(Meanings::expires);
+        var saw = List.copyOf(types(key.bucket(), key.key()));
         var before = observe(key, operation);
         var prepared = writing.update(key, operation);
         if (!(prepared instanceof Prepared.Refused<E>)) {
@@ -109,7 +109,7 @@ public final class Recording implements Writing {
                             key,
                             Objects.requireNonNull(operation),
                             prepared instanceof Prepared.Effect<E>(var effect) ? effect : null,
-                            sawContent,
+                            saw,
                             conditions().strong().covers(key.bucket(), key.key()),
                             before,
                             observe(key, operation)));

@@ -35,8 +35,9 @@ class RequestTest {
         var reset = new HyperLogLog.Operation.Reset();
         var steps =
                 List.of(
-                        new Execution.Step(key, add, add, false, false, null, null),
-                        new Execution.Step(key, reset, null, true, false, null, null));
+                        new Execution.Step(key, add, add, List.of(), false, null, null),
+                        new Execution.Step(
+                                key, reset, null, List.of(key.type()), false, null, null));
         var execution = new Execution(commit.first, 3, false, false, VectorClock.EMPTY, 0, steps);
 
         new Request(execution, commit, place, new Removals(commits)).add(steps, List.of());
@@ -65,6 +66,6 @@ class RequestTest {
     }
 
     private static Execution.Step step(Key<?, ?, ?> key, Object operation) {
-        return new Execution.Step(key, operation, operation, false, false, null, null);
+        return new Execution.Step(key, operation, operation, List.of(), false, null, null);
     }
 }
