@@ -203,8 +203,10 @@ public final class Removals {
                     before.describe(ending, Expiry.TYPE));
         }
 
-        expires(commit, ending, end);
         var removal = new Collected(commit, ending, end);
+        if (isKnownElsewhere(removal)) {
+            expires(commit, ending, end);
+        }
         if (!isLife
                 && !makesWay(removal)
                 && (collected.isEmpty() || !collected.getLast().equals(removal))) {
@@ -212,6 +214,17 @@ public final class Removals {
             admitted.keySet().forEach(member -> requireReport(removal, member));
             extensions.getOrDefault(ending, List.of()).forEach(each -> compare(removal, each));
         }
+    }
+
+    /// False for content that only its replica has ever had. Its clock alone decides about that, as
+    /// at one server.
+    private boolean isKnownElsewhere(Collected removal) {
+        var commit = removal.commit;
+        var changes = commit.before();
+        changes.and(removal.place.key().commits);
+        return admitted.keySet().stream()
+                .filter(member -> !member.equals(commit.first.replica()))
+                .anyMatch(member -> commits.everHeld(member).intersects(changes));
     }
 
     /// A member that has the content could extend its life, until it has reported a time after the
