@@ -325,11 +325,11 @@ final class SiteReports {
         }
     }
 
-    /// Tells a peer that may lack all data where it finds a near donor.
+    /// A hub tells a peer that may lack all data where it finds a near donor.
     void tellSites(String name) {
         var sites = data.upgrade().sites().byMember();
         if (!sites.isEmpty()
-                && data.scope().isAll()
+                && !peers.isEdge()
                 && peers.replicaOf(name).filter(peers::isComplete).isEmpty()) {
             var remaining = new TreeMap<>(sites);
             remaining.keySet().retainAll(data.membership().hubs());
