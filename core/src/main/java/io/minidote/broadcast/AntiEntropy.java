@@ -45,8 +45,8 @@ public final class AntiEntropy {
         /// Reads frames from the log; [AntiEntropy#fetched] receives them.
         void fetch(Fetch fetch);
 
-        /// The mark of the run of an event, as a batch names it for `peer`.
-        int runAt(ReplicaId peer, ReplicaId origin, long counter);
+        /// The mark of the run of an event, as a batch names it.
+        int runAt(ReplicaId origin, long counter);
 
         /// Whether a peer may get the frames of an origin from this replica. A scope forbids it.
         boolean gives(ReplicaId peer, ReplicaId origin);

@@ -44,10 +44,7 @@ final class PullAnswers {
 
     void send(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
         var portions =
-                FrameBatch.of(
-                        frames,
-                        limits.messageBytes(),
-                        counter -> out.runAt(peer.id, origin, counter));
+                FrameBatch.of(frames, limits.messageBytes(), counter -> out.runAt(origin, counter));
         if (portions.isEmpty()) {
             out.send(peer.id.name(), new PeerMessage.Updates(origin, List.of(), true));
             return;

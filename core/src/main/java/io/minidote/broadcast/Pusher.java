@@ -262,10 +262,7 @@ final class Pusher {
         var origin = feed.origin;
         var isForwarded = feed.isSubscribed() && !origin.equals(self);
         var portions =
-                FrameBatch.of(
-                        frames,
-                        limits.messageBytes(),
-                        counter -> out.runAt(feed.peer.id, origin, counter));
+                FrameBatch.of(frames, limits.messageBytes(), counter -> out.runAt(origin, counter));
         for (var portion : portions) {
             sentBounds.gave(feed.peer.id, origin, portion.last());
             out.send(

@@ -83,7 +83,7 @@ class AntiEntropyTest {
                     }
 
                     @Override
-                    public int runAt(ReplicaId peer, ReplicaId origin, long counter) {
+                    public int runAt(ReplicaId origin, long counter) {
                         return PeerMessage.NO_RUN;
                     }
 

@@ -13,6 +13,7 @@ import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Machine;
 import io.minidote.store.Layout;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -102,6 +103,27 @@ class FalseHistoriesTest extends EdgeScenario {
                 .extracting(Action.StartOver::common)
                 .containsExactly(OptionalLong.of(common));
         assertThat(a.startOver || c.startOver || x.startOver).isFalse();
+    }
+
+    @Test
+    void aNodeThatACopyHasAdmittedGetsTheRunOfEachBatch() {
+        admitThroughACopy();
+        var runs = new ArrayList<Integer>();
+        lose(it -> {
+            if (it.from().equals("a")
+                    && it.to().equals("d")
+                    && it.content() instanceof PeerMessage.Updates updates
+                    && !updates.frames().isEmpty()) {
+                runs.add(updates.run());
+            }
+            return it.content() instanceof PeerMessage.LastRuns
+                    || it.from().equals("d") && it.content() instanceof PeerMessage.Updates;
+        });
+        cluster.heal("a", "d");
+        cluster.introduce("a", "d");
+        pass(3_000);
+
+        assertThat(runs).isNotEmpty().doesNotContain(PeerMessage.NO_RUN);
     }
 
     @Test

@@ -280,10 +280,10 @@ public final class Exchange implements Transfers {
         }
 
         @Override
-        public int runAt(ReplicaId peer, ReplicaId origin, long counter) {
-            // While a level is held, a peer that has announced more may have gone back.
+        public int runAt(ReplicaId origin, long counter) {
+            // Announcements don't tell: while a level is held, a peer may have gone back. And one
+            // that a copied disk has admitted has announced nothing here, but needs the marks most.
             return Capability.CHAINED_BATCHES.isIn(data.level())
-                            && data.accepts(peer, Capability.CHAINED_BATCHES)
                     ? originRuns.markAt(origin, counter)
                     : PeerMessage.NO_RUN;
         }
