@@ -39,6 +39,9 @@ final class NoItemIsLost extends Checker {
     /// The replicas that had issued frames when the cluster was founded again without its data.
     private final Set<ReplicaId> ofLostCluster = new TreeSet<>();
 
+    /// The last counter of each retired replica that the members have, or that was reissued.
+    private final Map<ReplicaId, Long> passed = new TreeMap<>();
+
     NoItemIsLost() {
         super("no item is lost");
     }
@@ -57,10 +60,26 @@ final class NoItemIsLost extends Checker {
                             && tagged.first().replica().equals(at)
                             && tagged.after().isEmpty() ->
                     ofLostCluster.addAll(issued.keySet());
+            case Event.Appended(_, var tagged)
+                    when tagged.payload() instanceof Transaction.Retired(var replica, var cut) ->
+                    passed.merge(replica, cut, Math::max);
+            case Event.Appended(_, var tagged)
+                    when tagged.payload() instanceof Transaction.Reissued reissued ->
+                    excusePruned(reissued, tagged.dots());
             case Event.Noted(Dot(var of, var counter))
                     when ofLostCluster.contains(of) || !excused.isEmpty() ->
                     excuse(of, counter, counter, NoItemIsLost::inserts);
             default -> {}
+        }
+    }
+
+    /// Pruned updates are listed only after the later ones are reissued. `P10Identity` requires
+    /// that listing.
+    private void excusePruned(Transaction.Reissued reissued, int dots) {
+        var before = passed.get(reissued.of());
+        if (before != null && before < reissued.upTo()) {
+            excuse(reissued.of(), before + 1, reissued.upTo() - dots, _ -> true);
+            passed.put(reissued.of(), reissued.upTo());
         }
     }
 

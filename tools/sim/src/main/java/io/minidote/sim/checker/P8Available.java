@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -79,8 +80,13 @@ public final class P8Available extends Checker {
             case Event.SetAside(var at, _) -> ended(at);
             case Event.Lost(var at, _) -> offline.remove(at);
             case Event.Received(var at, var envelope, _)
-                    when !edges.contains(envelope.from().name()) ->
-                    offline.remove(at);
+                    when !edges.contains(envelope.from().name()) -> {
+                offline.remove(at);
+                // No transaction forgets a replica whose join lies beyond the cut of its admitter.
+                if (envelope.message() instanceof PeerMessage.YouAreForgotten(var told, _)) {
+                    forgotten.add(told);
+                }
+            }
             case Event.Stopped(var at) -> {
                 firstWrite.remove(at);
                 draining.remove(at);
