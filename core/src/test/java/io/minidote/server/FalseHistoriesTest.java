@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
+import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
@@ -107,6 +108,12 @@ class FalseHistoriesTest extends EdgeScenario {
 
     @Test
     void aNodeThatACopyHasAdmittedGetsTheRunOfEachBatch() {
+        for (var machine : List.of(a, b, c, x)) {
+            cluster.releases.put(machine.id.name(), Release.ANNOUNCED);
+            links.restart(machine);
+        }
+        cluster.releases.put("d", Release.ANNOUNCED);
+        pass(10_000);
         admitThroughACopy();
         var runs = new ArrayList<Integer>();
         lose(it -> {
