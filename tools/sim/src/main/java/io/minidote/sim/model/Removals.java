@@ -235,7 +235,8 @@ public final class Removals {
         // Only the group extends the life of a strong key.
         if (member.equals(by)
                 || by.name().equals(StrongFact.GROUP_NAME)
-                || !isMember(member, commit)) {
+                || !isMember(member, commit)
+                || hasJoinedAfter(removal.end, member)) {
             return;
         }
         var known = commit.before();
@@ -256,6 +257,13 @@ public final class Removals {
                     new Reader(commit.before(), Reader.BEFORE_ALL)
                             .describe(removal.place, Expiry.TYPE));
         }
+    }
+
+    /// A restored disk may join with content whose life has ended. The removal could as well have
+    /// come before that join.
+    private boolean hasJoinedAfter(long end, ReplicaId member) {
+        return admitted.getOrDefault(member, new BitSet()).stream()
+                .allMatch(join -> commits.get(join).time.millis() > end);
     }
 
     /// Whether a peer has written a new value after the end of the life. A replica treats that like
