@@ -1,6 +1,7 @@
 package io.minidote.sim.model;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -146,7 +147,7 @@ final class Commits {
                 .forEach((origin, head) -> {
                     if (head.counter() > 0) {
                         var runs = ends.runs().getOrDefault(origin, Bytes.EMPTY);
-                        last.add(commit(at, new Dot(origin, head.counter()), head.time(), runs));
+                        last.add(commit(at, origin, head, runs));
                     }
                 });
         var data = held(at);
@@ -156,11 +157,17 @@ final class Commits {
         return last;
     }
 
-    private Commit commit(ReplicaId at, Dot last, HybridTime time, Bytes runs) {
+    /// A group has no runs, so only their dependencies tell its versions of one time apart.
+    private Commit commit(ReplicaId at, ReplicaId origin, Head head, Bytes runs) {
+        var last = new Dot(origin, head.counter());
+        var time = head.time();
+        var after = head.after().cutTo(origin, 0);
         return versions.getOrDefault(last, List.of()).stream()
                 .filter(it -> it.frameTime.equals(time))
                 .max(
                         Comparator.<Version, Boolean>comparing(it -> it.runs.equals(runs))
+                                .thenComparing(
+                                        it -> it.logged.after().cutTo(origin, 0).equals(after))
                                 .thenComparing(LIKELIER))
                 .orElseThrow(
                         () -> new Mismatch("%s has %s of %s, which no log has had", at, last, time))
