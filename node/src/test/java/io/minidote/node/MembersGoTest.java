@@ -125,7 +125,8 @@ class MembersGoTest {
 
             var empty = nodes.with(Setting.FOUND, true).open("b");
             await().atMost(LONG).until(() -> !empty.storage().replica().equals(before));
-            await().atMost(LONG).until(() -> told(empty, "status").contains("in aside/"));
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(told(empty, "status")).contains("in aside/"));
             // The setting would take effect with the next greeting.
             await().during(Duration.ofSeconds(2))
                     .atMost(LONG)
@@ -158,7 +159,8 @@ class MembersGoTest {
             nodes.close("b");
 
             var empty = nodes.open("a");
-            await().atMost(LONG).until(() -> told(empty, "status").contains("in aside/"));
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThat(told(empty, "status")).contains("in aside/"));
             assertThat(ask(empty, "found")).isInstanceOf(Administration.Answer.Refused.class);
             told(empty, "found", "--force");
             await().atMost(LONG).until(() -> elements(empty).contains("from a"));
