@@ -360,6 +360,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                 checkers.add(new CostFollowsScope());
             }
             if (hasLiar()) {
+                checkers.removeIf(Checker::judgesFaultyMembers); // they judge other faults
                 checkers.add(new LiarIsConfined());
             }
         }
