@@ -1,155 +1,35 @@
 package io.minidote.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
-import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.KeyName;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.LastWriterWinsRegister;
-import io.minidote.crdt.ResettableCounter;
-import io.minidote.replica.Action;
-import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
-import io.minidote.replica.Intent;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
-import io.minidote.scope.EdgeScope;
 import io.minidote.server.Cluster.Machine;
 import io.minidote.server.Cluster.Message;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.ReservedBuckets;
-import io.minidote.transaction.Announcement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// An edge gets and holds only its scope, and no filtered data flows back.
-class SlicesTest extends TransferScenario {
-
-    /// Stands in each foreign name and value.
-    private static final String MARKER = "SECRET";
-
-    private static final String SHOP = "write b/shop:* read b/product:* channel shop:* user till";
-
-    private final Cluster cluster = new Cluster("a", "b");
-    private final EdgeLinks links = new EdgeLinks(cluster);
-    private final Machine a = cluster.machine("a");
-    private final Machine b = cluster.machine("b");
-    private final List<Message> messages = new ArrayList<>();
-    private int asked;
-
-    SlicesTest() {
-        var routes = cluster.fate;
-        cluster.fate =
-                message -> {
-                    var arriving = routes.apply(message);
-                    messages.addAll(arriving);
-                    return arriving;
-                };
-    }
-
-    private void grant(String name, String scope) {
-        var granted = EdgeScope.parse(List.of(scope.split(" ")));
-        a.ask(id -> new Input.Grant(id, name, granted));
-        pass(300);
-    }
-
-    private Machine edge(String name, String site, String hub, String scope) {
-        grant(name, scope);
-        var edge = links.add(name, site, hub);
-        assertThat(edge.replica.serves()).isTrue();
-        return edge;
-    }
-
-    private Machine shop() {
-        return edge("x", "", "a", SHOP);
-    }
-
-    private void pass(long millis) {
-        links.pass(millis);
-    }
-
-    private Response ask(Machine at, long millis, Function<CallId, Input> request) {
-        var name = "scoped " + asked++;
-        at.step(request.apply(new Cluster.Asked(name)));
-        cluster.deliverAll();
-        pass(millis);
-        return at.answer(name);
-    }
-
-    private static Key<ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>
-            counter(String name) {
-        return new Key<>(BUCKET, Bytes.of(name), ResettableCounter.TYPE);
-    }
-
-    private static Change<?, ?, ?> count(String name, long n) {
-        return new Change<>(counter(name), new ResettableCounter.Operation.Increment(n));
-    }
-
-    private static Change<?, ?, ?> assign(Bytes bucket, String name, String value) {
-        return new Change<>(
-                new Key<>(bucket, Bytes.of(name), LastWriterWinsRegister.TYPE),
-                new LastWriterWinsRegister.Operation.Assign(Bytes.of(value)));
-    }
-
-    private static void publish(Machine at, String channel, String text) {
-        at.update(
-                VectorClock.EMPTY,
-                writing -> {
-                    writing.announce(new Announcement(Bytes.of(channel), Bytes.of(text)));
-                    return new Intent.Outcome.Done(Bytes.EMPTY);
-                });
-    }
-
-    private void writeForeign(Machine hub) {
-        hub.update(count(MARKER, 1), count("product:tea", 1), assign(BUCKET, "other", MARKER));
-        hub.update(assign(Bytes.of(MARKER), "shop:1", "in another bucket"));
-        hub.update(assign(ReservedBuckets.USERS, "default", MARKER));
-        hub.update(assign(ReservedBuckets.USERS, "signing keys", MARKER));
-        hub.update(assign(ReservedBuckets.LIBRARIES, "library", MARKER));
-        publish(hub, "news", MARKER);
-        var request = RequestId.of(MARKER + asked++);
-        hub.update(
-                VectorClock.EMPTY,
-                Change.all(List.of(count("product:milk", 1))).once(request, _ -> Bytes.of(MARKER)));
-    }
-
-    private List<Message> to(Machine edge) {
-        return messages.stream().filter(it -> it.to().equals(edge.id.name())).toList();
-    }
-
-    private void assertHasNoMarker(Machine edge) {
-        edge.step(new Input.Capture());
-        assertThat(
-                        Stream.of(
-                                        to(edge).stream().map(Message::bytes),
-                                        edge.log.stream().map(Frame::bytes),
-                                        SavedCodec.chunks(edge.saved).stream())
-                                .flatMap(bytes -> bytes))
-                .noneMatch(bytes -> new String(bytes.toArray(), ISO_8859_1).contains(MARKER));
-        assertThat(cluster.malformed).isEmpty();
-    }
-
-    private static long states(Machine edge) {
-        return edge.wanted.stream().filter(Action.Adopt.class::isInstance).count();
-    }
+class SlicesTest extends ScopeScenario {
 
     @Test
     void firstCopyAndUpdatesHaveOnlyTheScope() {
@@ -222,41 +102,6 @@ class SlicesTest extends TransferScenario {
         pass(30_000);
         assertThat(status(a).stable()).isEqualTo(a.view.clock());
         assertThat(x.view.clock()).isEqualTo(a.view.clock());
-    }
-
-    @Test
-    void neighboursAddNoCostToAnUplink() {
-        var alone = shop();
-        var tills = new ArrayList<Machine>();
-        for (var name : List.of("s1", "s2", "s3", "s4")) {
-            tills.add(edge(name, "kiel", tills.size() % 2 == 0 ? "a" : "b", SHOP));
-        }
-        pass(30_000);
-        // The hubs then send their skips at different times.
-        for (var till : tills) {
-            links.connect(till.id.name(), "a");
-            pass(6_000);
-        }
-        messages.clear();
-
-        for (var i = 0; i < 1_000; i++) {
-            (i % 2 == 0 ? a : b).update(count("foreign" + i % 10, 1));
-            pass(100);
-        }
-
-        assertThat(tills)
-                .allSatisfy(till ->
-                        assertThat(bytesOfUplink(till)).isLessThan(bytesOfUplink(alone) * 3 / 2));
-        pass(60_000);
-        assertThat(status(a).stable()).isEqualTo(a.view.clock());
-    }
-
-    private long bytesOfUplink(Machine edge) {
-        var ends = List.of("a", edge.id.name());
-        return messages.stream()
-                .filter(it -> ends.contains(it.from()) && ends.contains(it.to()))
-                .mapToLong(it -> it.bytes().length())
-                .sum();
     }
 
     @Test
@@ -406,131 +251,6 @@ class SlicesTest extends TransferScenario {
     }
 
     @Test
-    void neighbourServesAnOfflineEdgeAndHandsInItsFrames() {
-        var first = edge("s1", "kiel", "a", SHOP);
-        var second = edge("s2", "kiel", "b", SHOP);
-        links.disconnect("s2");
-        writeForeign(a);
-        pass(1_000);
-        assertThat(second.value(counter("product:tea"))).isEqualTo(1L);
-
-        links.disconnect("s1");
-        second.update(count("shop:sales", 7));
-        pass(1_000);
-        cluster.cut("s1", "s2");
-        links.connect("s1", "a");
-        pass(15_000);
-
-        assertThat(b.value(counter("shop:sales"))).isEqualTo(7L);
-        assertThat(a.log)
-                .containsAll(
-                        second.log.stream()
-                                .filter(it -> it.first().replica().equals(second.id))
-                                .toList());
-        assertThat(status(first).faults().forks()).isEmpty();
-    }
-
-    @Test
-    void edgeWithAnUplinkNeedsNoStateOfANeighbourThatHasMergedOne() {
-        var first = edge("s1", "kiel", "a", SHOP);
-        var second = edge("s2", "kiel", "b", SHOP);
-        links.disconnect("s1");
-        cluster.cut("s1", "s2");
-        writeForeign(a);
-        pass(1_000);
-        a.update(count("foreign", 1));
-        a.prune();
-        links.introduce("a");
-        links.connect("s1", "a");
-        pass(5_000);
-        assertThat(states(first)).isEqualTo(2);
-        assertThat(second.view.clock().covers(first.view.clock())).isFalse();
-
-        cluster.heal("s1", "s2");
-        pass(3_000);
-        first.update(count("shop:sales", 1));
-        pass(1_000);
-
-        assertThat(second.value(counter("shop:sales"))).isEqualTo(1L);
-        assertThat(states(second)).isOne();
-    }
-
-    /// The till s1 has died offline, and only s2 has its last sale.
-    private Machine neighbourOfADeadTill() {
-        var dead = edge("s1", "kiel", "a", SHOP);
-        var neighbour = edge("s2", "kiel", "b", SHOP);
-        links.disconnect("s1");
-        links.disconnect("s2");
-        dead.update(count("shop:sales", 7));
-        pass(1_000);
-        cluster.cut("s1", "s2");
-        pass(15_000);
-        return neighbour;
-    }
-
-    private Machine replacedTill() {
-        cluster.wipe("s1", 99);
-        links.connect("s1", "a");
-        return cluster.machine("s1");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "b"})
-    void replacedTillJoinsAfterItsNeighbourHasHandedInItsSales(String hub) {
-        var neighbour = neighbourOfADeadTill();
-        var replaced = replacedTill();
-        pass(200_000);
-        assertThat(status(replaced).toString())
-                .contains("s2 may have writes of s1", "let s2 call a hub", "forget --force s1");
-        links.connect("s2", hub);
-        pass(35_000);
-
-        assertThat(List.of(a, b, neighbour, replaced))
-                .allSatisfy(it -> assertThat(it.value(counter("shop:sales"))).isEqualTo(7L));
-        assertThat(replaced.replica.serves()).isTrue();
-        assertThat(neighbour.startOver).isFalse();
-    }
-
-    @Test
-    void replacedTillJoinsWhenTheOperatorGivesUpTheSales() {
-        neighbourOfADeadTill();
-        var replaced = replacedTill();
-        pass(20_000);
-        assertThat(replaced.replica.serves()).isFalse();
-
-        assertThat(a.forgetByForce("s1")).isInstanceOf(Response.Forgotten.class);
-        pass(10_000);
-
-        assertThat(replaced.replica.serves()).isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "b"})
-    void deadTillIsNotForgottenBeforeItsNeighbourHasCalled(String hub) {
-        neighbourOfADeadTill();
-        assertThat(a.forget("s1")).asString().contains("s2 may have writes of s1");
-
-        links.connect("s2", hub);
-        pass(15_000);
-
-        assertThat(a.forget("s1")).isInstanceOf(Response.Forgotten.class);
-        assertThat(a.value(counter("shop:sales"))).isEqualTo(7L);
-    }
-
-    @Test
-    void edgesOfOneSiteWithOtherScopesExchangeNothing() {
-        var first = edge("s1", "kiel", "a", SHOP);
-        var second = edge("s2", "kiel", "b", "write b/" + MARKER + "*");
-        var whole = edge("s3", "kiel", "b", "all");
-        second.update(count(MARKER, 1));
-        whole.update(count(MARKER, 1));
-        pass(3_000);
-
-        assertThat(a.value(counter(MARKER))).isEqualTo(2L);
-        assertHasNoMarker(first);
-    }
-
-    @Test
     void edgeWithEventsOfALostHubGivesThemToNoHubAndStartsOver() {
         var x = shop();
         cluster.cut("a", "b");
@@ -565,22 +285,31 @@ class SlicesTest extends TransferScenario {
         assertThat(b.value(counter("product:tea"))).isEqualTo(0L);
     }
 
+    /// Returns the action that takes an edge offline, and back to its present data. Like altered
+    /// software, it then skips the check of its identity.
+    private Runnable image(Machine edge) {
+        edge.step(new Input.Capture());
+        var saved = edge.saved;
+        var logged = edge.log.size();
+        return () -> {
+            links.disconnect(edge.id.name());
+            edge.saved = saved;
+            edge.log.subList(logged, edge.log.size()).clear();
+            edge.restartAs(edge.id);
+        };
+    }
+
     /// The other hub may have a higher stable clock, and would refuse that update from the uplink.
     @Test
     void uplinkRefusesAnUpdateThatLacksEventsWhichItsEdgeHasReported() {
         var x = shop();
         pass(30_000);
-        x.step(new Input.Capture());
-        var image = x.saved;
-        var logged = x.log.size();
+        var goBack = image(x);
         cluster.cut("a", "b");
         a.update(count("product:tea", 1));
         pass(1_000);
         assertThat(status(a).stable().covers(a.view.clock())).isFalse();
-        links.disconnect("x");
-        x.saved = image;
-        x.log.subList(logged, x.log.size()).clear();
-        x.restartAs(x.id);
+        goBack.run();
         assertThat(x.update(count("shop:sales", 1))).isInstanceOf(Response.Updated.class);
 
         links.connect("x", "a");
@@ -602,18 +331,13 @@ class SlicesTest extends TransferScenario {
         pass(30_000);
         a.update(count("product:tea", 1));
         pass(1_000);
-        x.step(new Input.Capture());
-        var image = x.saved;
-        var logged = x.log.size();
+        var goBack = image(x);
         cluster.cut("a", "b");
         y.update(count("shop:sales", 1));
         cluster.deliverAll();
         x.update(count("shop:sales", 1));
         cluster.deliverAll();
-        links.disconnect("x");
-        x.saved = image;
-        x.log.subList(logged, x.log.size()).clear();
-        x.restartAs(x.id);
+        goBack.run();
         x.update(count("shop:sales", 2));
         for (var edge : List.of(x, y)) {
             var own =
