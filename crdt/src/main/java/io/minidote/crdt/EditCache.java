@@ -16,9 +16,10 @@ import java.util.List;
 ///
 /// @param on the assignments and increments for which the bytes were made
 /// @param marks in the order of their edits; never changed
-record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
+/// @param hasOutlivedFold whether the marks still hold the bytes of the assignment before a fold
+record EditCache(Adjusted<Bytes> on, List<Mark> marks, boolean hasOutlivedFold) {
 
-    static final EditCache NONE = new EditCache(Adjusted.nothing(), List.of());
+    static final EditCache NONE = new EditCache(Adjusted.nothing(), List.of(), false);
 
     record Mark(Entry entry, Editing after) {}
 
@@ -34,7 +35,7 @@ record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
     private EditCache first(int count) {
         return count == marks.size()
                 ? this
-                : new EditCache(on, List.copyOf(marks.subList(0, count)));
+                : new EditCache(on, List.copyOf(marks.subList(0, count)), hasOutlivedFold);
     }
 
     /// The part that stays valid when the edits of a transaction are [raised][Edits#raised]. If
@@ -53,7 +54,7 @@ record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
         var raised = new ArrayList<>(marks);
         var last = raised.removeLast();
         raised.add(new Mark(last.entry.withRank(rank), last.after));
-        return new EditCache(on, raised);
+        return new EditCache(on, raised, hasOutlivedFold);
     }
 
     private static boolean isFrom(Entry entry, Dot first) {
@@ -69,7 +70,9 @@ record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
     EditCache folded(Folded upTo, Adjusted<Bytes> before, Adjusted<Bytes> after) {
         return holdsFor(before)
                 ? new EditCache(
-                        after, marks.stream().filter(mark -> !upTo.reaches(mark.entry)).toList())
+                        after,
+                        marks.stream().filter(mark -> !upTo.reaches(mark.entry)).toList(),
+                        true)
                 : NONE;
     }
 
@@ -110,7 +113,7 @@ record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
                 newer.add(new Mark(entry, editing));
             }
         }
-        return new EditCache(adjusted, newer);
+        return new EditCache(adjusted, newer, isValid && hasOutlivedFold);
     }
 
     /// The bytes after the last applied edit.

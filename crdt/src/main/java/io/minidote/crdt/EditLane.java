@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.FewElements;
 import io.minidote.base.Iterators;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
@@ -24,32 +25,78 @@ import org.jspecify.annotations.Nullable;
 /// old view.
 final class EditLane implements Weighed {
 
-    /// All entries except the last one.
+    /// Packing copies the last block, so this many entries wait for it together.
+    private static final int MOST_RECENT = 16;
+
+    /// The entries before [#recent].
     private final PersistentSortedSet<EditBlock> blocks;
 
-    private final Entry last;
+    /// The last entries in their order, at least one.
+    private final List<Entry> recent;
+
+    private final long recentWeight;
     private final Sums sums;
 
-    private EditLane(PersistentSortedSet<EditBlock> blocks, Entry last, Sums sums) {
+    private EditLane(
+            PersistentSortedSet<EditBlock> blocks,
+            List<Entry> recent,
+            long recentWeight,
+            Sums sums) {
         this.blocks = blocks;
-        this.last = last;
+        this.recent = recent;
+        this.recentWeight = recentWeight;
         this.sums = sums;
     }
 
-    static EditLane of(Entry entry) {
-        return new EditLane(PersistentSortedSet.empty(), entry, Sums.NONE.plus(entry));
+    /// @param ascending one or more entries of one origin
+    static EditLane of(List<Entry> ascending) {
+        return of(PersistentSortedSet.empty(), ascending, plus(Sums.NONE, ascending));
+    }
+
+    /// @param ascending one or more entries after all of the blocks
+    private static EditLane of(
+            PersistentSortedSet<EditBlock> blocks, List<Entry> ascending, Sums sums) {
+        if (ascending.size() > MOST_RECENT) {
+            return packed(blocks, ascending, sums);
+        }
+        var weight = 0L;
+        for (var entry : ascending) {
+            weight += entry.weight();
+        }
+        return new EditLane(blocks, List.copyOf(ascending), weight, sums);
+    }
+
+    /// The same with all entries but the last one in blocks.
+    private static EditLane packed(
+            PersistentSortedSet<EditBlock> blocks, List<Entry> ascending, Sums sums) {
+        var last = ascending.getLast();
+        var others = ascending.subList(0, ascending.size() - 1);
+        return new EditLane(pack(blocks, others), List.of(last), last.weight(), sums);
+    }
+
+    /// See [Crdt#packed].
+    EditLane packed() {
+        return recent.size() == 1 ? this : packed(blocks, recent, sums);
+    }
+
+    private static Sums plus(Sums sums, List<Entry> entries) {
+        var more = sums;
+        for (var entry : entries) {
+            more = more.plus(entry);
+        }
+        return more;
     }
 
     ReplicaId origin() {
-        return last.dot().replica();
+        return last().dot().replica();
     }
 
     Folded.UpTo first() {
-        return blocks.isEmpty() ? last.place() : blocks.at(0).first();
+        return blocks.isEmpty() ? recent.getFirst().place() : blocks.at(0).first();
     }
 
     Entry last() {
-        return last;
+        return recent.getLast();
     }
 
     Sums sums() {
@@ -58,7 +105,7 @@ final class EditLane implements Weighed {
 
     /// @param withLast whether they include the last entry
     List<EditBlock> blocks(boolean withLast) {
-        return (withLast ? pack(blocks, List.of(last)) : blocks).list();
+        return pack(blocks, recent.subList(0, recent.size() - (withLast ? 0 : 1))).list();
     }
 
     /// @param ascending entries after all of the blocks
@@ -82,24 +129,23 @@ final class EditLane implements Weighed {
 
     /// @param entry one that is not in this lane
     EditLane with(Entry entry) {
-        if (entry.compareTo(last) > 0) {
-            return new EditLane(pack(blocks, List.of(last)), entry, sums.plus(entry));
+        var count = recent.size();
+        if (count == MOST_RECENT || entry.compareTo(last()) < 0) {
+            return with(List.of(entry));
         }
-        var from = firstBlock(entry.place());
-        var entries = entriesFrom(from);
-        entries.add(entry);
-        return withTail(from, entries, sums.plus(entry));
+        return new EditLane(
+                blocks,
+                FewElements.replace(recent, count, count, entry),
+                recentWeight + entry.weight(),
+                sums.plus(entry));
     }
 
-    /// @param ascending entries after all of this lane
-    EditLane withLater(List<Entry> ascending) {
-        var entries = entriesFrom(blocks.size());
+    /// @param ascending one or more entries that are not in this lane
+    EditLane with(List<Entry> ascending) {
+        var from = firstBlock(ascending.getFirst().place());
+        var entries = entriesFrom(from);
         entries.addAll(ascending);
-        var more = sums;
-        for (var entry : ascending) {
-            more = more.plus(entry);
-        }
-        return withTail(blocks.size(), entries, more);
+        return withTail(from, entries, plus(sums, ascending));
     }
 
     /// The index of the first block with entries after a place.
@@ -113,28 +159,26 @@ final class EditLane implements Weighed {
         for (var i = block; i < blocks.size(); i++) {
             entries.addAll(blocks.at(i).entries(Folded.NOTHING));
         }
-        entries.add(last);
+        entries.addAll(recent);
         return entries;
     }
 
     /// Replaces the entries from a block on.
     private EditLane withTail(int block, List<Entry> entries, Sums all) {
         entries.sort(null);
-        var end = entries.removeLast();
         var kept = blocks;
         while (kept.size() > block) {
             kept = kept.without(kept.at(kept.size() - 1));
         }
-        return new EditLane(pack(kept, entries), end, all);
+        return of(kept, entries, all);
     }
 
     /// The first block with an entry of the latest transaction, which begins at a counter. Its
     /// entries are neighbours.
     private int blockFrom(long counter) {
         var at = blocks.size();
-        while (last.dot().counter() < counter
-                && at > 0
-                && blocks.at(at - 1).sums().highest() < counter) {
+        var isRecent = FewElements.anyMatch(recent, entry -> entry.dot().counter() >= counter);
+        while (!isRecent && at > 0 && blocks.at(at - 1).sums().highest() < counter) {
             at--;
         }
         while (at > 0 && blocks.at(at - 1).sums().highest() >= counter) {
@@ -152,8 +196,8 @@ final class EditLane implements Weighed {
 
     /// The rank of the entries of that transaction.
     long rankFrom(long counter) {
-        if (last.dot().counter() >= counter) {
-            return last.rank();
+        if (last().dot().counter() >= counter) {
+            return last().rank();
         }
         return from(counter).stream().mapToLong(Entry::rank).min().orElseThrow();
     }
@@ -174,7 +218,7 @@ final class EditLane implements Weighed {
 
     /// The entries after a place; null if there are none.
     @Nullable EditLane behind(Folded place) {
-        if (place.reaches(last)) {
+        if (place.reaches(last())) {
             return null;
         }
         return change(
@@ -218,8 +262,14 @@ final class EditLane implements Weighed {
             Predicate<EditBlock> goes,
             Predicate<EditBlock> mayChange,
             Function<Entry, @Nullable Entry> rule) {
-        var end = rule.apply(last);
-        var differs = !last.equals(end);
+        var end = new ArrayList<Entry>(recent.size());
+        for (var entry : recent) {
+            var changed = rule.apply(entry);
+            if (changed != null) {
+                end.add(changed);
+            }
+        }
+        var differs = !recent.equals(end);
         var left = new ArrayList<EditBlock>(blocks.size());
         for (var block : blocks.list()) {
             var changed = goes.test(block) ? null : mayChange.test(block) ? block.map(rule) : block;
@@ -228,43 +278,53 @@ final class EditLane implements Weighed {
                 left.add(changed);
             }
         }
-        if (!differs || end == null && left.isEmpty()) {
+        if (!differs || end.isEmpty() && left.isEmpty()) {
             return differs ? null : this;
         }
-        var unpacked = List.<Entry>of();
-        if (end == null) {
-            unpacked = left.removeLast().entries(Folded.NOTHING);
-            end = unpacked.removeLast();
+        if (end.isEmpty()) {
+            end.addAll(left.removeLast().entries(Folded.NOTHING));
         }
-        var rest = pack(PersistentSortedSet.of(left), unpacked);
-        var all = Sums.NONE.plus(end);
-        for (var block : rest.list()) {
+        var all = plus(Sums.NONE, end);
+        for (var block : left) {
             all = all.plus(block.sums());
         }
-        return new EditLane(rest, end, all);
+        return of(PersistentSortedSet.of(left), end, all);
     }
 
     /// The entries after a place, in ascending order. It unpacks one block at a time.
     Iterator<Entry> after(Folded place) {
-        if (place.reaches(last)) {
+        if (place.reaches(last())) {
             return List.<Entry>of().iterator();
         }
         var next = new int[] {firstBlock(place)};
         if (next[0] == blocks.size()) {
-            return List.of(last).iterator(); // a read after each edit
+            return recentAfter(place).iterator(); // a read after each edit
         }
         var unpacked = new ArrayDeque<Entry>();
         return Iterators.until(() -> {
             if (unpacked.isEmpty() && next[0] <= blocks.size()) {
                 var at = next[0]++;
-                unpacked.addAll(at < blocks.size() ? blocks.at(at).entries(place) : List.of(last));
+                unpacked.addAll(at < blocks.size() ? blocks.at(at).entries(place) : recent);
             }
             return unpacked.poll();
         });
     }
 
+    private List<Entry> recentAfter(Folded place) {
+        var from = recent.size();
+        while (from > 0 && !place.reaches(recent.get(from - 1))) {
+            from--;
+        }
+        return recent.subList(from, recent.size());
+    }
+
     @Override
     public long weight() {
-        return Weighed.object(12) + Sums.WEIGHT + last.weight() + blocks.weight();
+        return Weighed.object(20)
+                + Sums.WEIGHT
+                + Weighed.object(8)
+                + (recent.size() > 2 ? Weighed.array(4L * recent.size()) : 0)
+                + recentWeight
+                + blocks.weight();
     }
 }

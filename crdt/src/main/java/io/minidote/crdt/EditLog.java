@@ -13,11 +13,13 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -163,7 +165,30 @@ final class EditLog implements Iterable<Entry>, Weighed {
     /// @param entry one that is not in this log
     EditLog with(Entry entry) {
         var lane = lane(entry.dot().replica());
-        return with(lane == null ? EditLane.of(entry) : lane.with(entry));
+        return with(lane == null ? EditLane.of(List.of(entry)) : lane.with(entry));
+    }
+
+    /// The same for many entries, which are packed together.
+    EditLog with(List<Entry> ascending) {
+        var byOrigin = new TreeMap<ReplicaId, List<Entry>>();
+        for (var entry : ascending) {
+            byOrigin.computeIfAbsent(entry.dot().replica(), _ -> new ArrayList<>()).add(entry);
+        }
+        var log = this;
+        for (var each : byOrigin.entrySet()) {
+            var lane = lane(each.getKey());
+            log =
+                    log.with(
+                            lane == null
+                                    ? EditLane.of(each.getValue())
+                                    : lane.with(each.getValue()));
+        }
+        return log;
+    }
+
+    /// See [Crdt#packed].
+    EditLog packed() {
+        return change(EditLane::packed);
     }
 
     /// Whether it has an entry with this dot, or a later one of its replica.
@@ -241,7 +266,18 @@ final class EditLog implements Iterable<Entry>, Weighed {
 
     /// The entries after a place, in ascending order.
     Iterable<Entry> after(Folded place) {
-        return () -> lanes.size() == 1 ? lanes.getFirst().after(place) : merged(place);
+        return () -> {
+            EditLane only = null;
+            for (var i = 0; i < lanes.size(); i++) {
+                if (!place.reaches(lanes.get(i).last())) {
+                    if (only != null) {
+                        return merged(place);
+                    }
+                    only = lanes.get(i);
+                }
+            }
+            return only == null ? Collections.emptyIterator() : only.after(place);
+        };
     }
 
     private record Head(Entry entry, Iterator<Entry> rest) {}
@@ -300,10 +336,9 @@ final class EditLog implements Iterable<Entry>, Weighed {
                     entries.getLast().compareTo(last) < 0
                             && (lane == null || lane.last().compareTo(entries.getFirst()) < 0),
                     "blocks of edits in ascending order");
-            lane = lane == null ? EditLane.of(entries.removeFirst()) : lane;
-            log = log.with(lane.withLater(entries));
+            log = log.with(entries);
         }
-        return log.with(last);
+        return log.with(last).packed();
     }
 
     @Override

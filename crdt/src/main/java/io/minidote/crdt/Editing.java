@@ -45,14 +45,23 @@ record Editing(
         return switch (edit) {
             case Edit.Append(var more) -> bytes.with(bytes.length(), more);
             case Edit.SetRange(var offset, var range) -> bytes.with((int) offset, range);
-            case Edit.SetBit(var offset, var on) ->
-                    write(bytes, new BitField(false, 1, offset), on ? 1 : 0);
+            case Edit.SetBit(var offset, var on) -> setBit(bytes, offset, on);
             case Edit.SetField(var field, var n) -> write(bytes, field, n);
             case Edit.IncrementField(var field, var n, var overflow) -> {
                 var before = field.read(bytes::at);
                 yield write(bytes, field, field.plus(before, n, overflow).orElse(before));
             }
         };
+    }
+
+    private static PatchedBytes setBit(PatchedBytes bytes, long offset, boolean on) {
+        var index = (int) (offset / Byte.SIZE);
+        var mask = 0x80 >> offset % Byte.SIZE;
+        var before = bytes.at(index);
+        var after = (byte) (on ? before | mask : before & ~mask);
+        return after == before && index < bytes.length()
+                ? bytes
+                : bytes.with(index, Bytes.owning(new byte[] {after}));
     }
 
     private static PatchedBytes write(PatchedBytes bytes, BitField field, long n) {

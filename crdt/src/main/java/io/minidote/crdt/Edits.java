@@ -17,6 +17,7 @@ import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -48,8 +49,14 @@ final class Edits implements Weighed {
     /// This many edits count as one element of a [Quota].
     private static final int IN_ELEMENT = 4;
 
+    /// This many edits are unpacked at a time on their way to the settled ones.
+    private static final int SETTLED_TOGETHER = 1_024;
+
     /// A read applies this many edits within milliseconds.
     private static final int FEW = 32_768;
+
+    /// A read applies this many edits in about the time of a request.
+    private static final int SOME = 64;
 
     static final Edits NONE =
             new Edits(Folded.NOTHING, EditLog.EMPTY, EditLog.EMPTY, EditCache.NONE);
@@ -373,10 +380,19 @@ final class Edits implements Weighed {
     /// remain.
     Edits folded(Folded upTo, Adjusted<Bytes> before, Adjusted<Bytes> after) {
         var rest = folded(upTo);
-        if (rest.open.size() > FEW) {
+        if (isBusy(rest.open, after)) {
             rest.cache = cache.folded(upTo, before, after);
         }
         return rest;
+    }
+
+    /// Whether it is better to keep the bytes from before a fold than to apply these edits again.
+    /// That would take long, or the edits take about as much memory as the bytes.
+    private static boolean isBusy(EditLog open, Adjusted<Bytes> adjusted) {
+        return open.size() > FEW
+                || open.size() > SOME
+                        && open.sums().weight() * StringValue.SHARE_FOLDED
+                                >= adjusted.newest().map(Bytes::length).orElse(0);
     }
 
     /// The dot that must be stable before something more can be settled.
@@ -392,11 +408,13 @@ final class Edits implements Weighed {
     }
 
     /// Settles the edits as far as `stable` and the quota allow.
-    Edits settle(VectorClock stable, DotSet on, Quota quota) {
+    Edits settle(VectorClock stable, Adjusted<Bytes> adjusted, Quota quota) {
+        var on = isEmpty() ? DotSet.EMPTY : StringValue.on(adjusted);
         if (!awaits(on).anyMatch(stable::contains)) {
             return this;
         }
         var more = settled;
+        var some = new ArrayList<Entry>();
         Folded upTo = Folded.NOTHING;
         var count = 0;
         for (var entry : open) {
@@ -404,17 +422,27 @@ final class Edits implements Weighed {
                 break;
             }
             quota.spend(++count % IN_ELEMENT == 0 ? 1 : 0);
-            more = more.with(entry);
+            some.add(entry);
             upTo = entry.place();
+            if (some.size() == SETTLED_TOGETHER) {
+                more = more.with(some);
+                some.clear();
+            }
         }
         var start =
                 folded instanceof Folded.Nothing && on instanceof Dot assigned
                         ? new Folded.UpTo(0, assigned)
                         : folded;
         var rest = open.behind(upTo);
-        // A cache that has outlived a fold holds the earlier bytes.
-        var dropsCache = open.size() > FEW && rest.size() <= FEW;
-        return new Edits(start, more, rest, dropsCache ? EditCache.NONE : cache);
+        var known = cache;
+        var dropsCache = known.hasOutlivedFold() && !isBusy(rest, adjusted);
+        return new Edits(start, more.with(some), rest, dropsCache ? EditCache.NONE : known);
+    }
+
+    /// See [Crdt#packed].
+    Edits packed() {
+        var packed = open.packed();
+        return packed == open ? this : new Edits(folded, settled, packed, cache);
     }
 
     /// Nearly all strings have no edits, which takes one byte.

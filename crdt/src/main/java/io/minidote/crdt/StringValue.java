@@ -55,7 +55,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     /// Settled edits are folded once they weigh as much as the string's length divided by this. So
     /// unfolded edits take little memory beside a long string, and no single edit costs a copy of
     /// it.
-    private static final int SHARE_FOLDED = 8;
+    static final int SHARE_FOLDED = 8;
 
     /// An assignment takes in each edit of its own transaction at once up to this length, and each
     /// costs a copy. The others wait for [Operation.Amend].
@@ -340,7 +340,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     }
 
     /// The visible assignment, to which edits apply; empty if there is none.
-    private static DotSet on(Adjusted<Bytes> adjusted) {
+    static DotSet on(Adjusted<Bytes> adjusted) {
         return DotFun.newest(adjusted.assigned())
                 .<DotSet>map(DotFun.Entry::dot)
                 .orElse(DotSet.EMPTY);
@@ -524,10 +524,16 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     @Override
     public StringValue stabilize(VectorClock stable, Quota quota) {
         var left = adjusted.stabilize(stable);
-        var settled = edits.settle(stable, on(left), quota);
+        var settled = edits.settle(stable, left, quota);
         return left == adjusted && settled == edits
                 ? this
                 : new StringValue(left, settled).fold(false);
+    }
+
+    @Override
+    public StringValue packed() {
+        var packed = edits.packed();
+        return packed == edits ? this : new StringValue(adjusted, packed);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.draft.Draft;
 import io.minidote.image.Images;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntConsumer;
@@ -138,6 +139,31 @@ class EditCostTest {
                             var _ = string.bytes().at(i);
                         });
         assertThat(each).isLessThan(15_000);
+    }
+
+    @Test
+    void anEditCopiesNoBlockOfEarlierOnes() {
+        assertThat(allocated(20_000, i -> setBit(i % 2 == 0 ? A : B, i + 1, 1 << 20)))
+                .isLessThan(1_500);
+    }
+
+    /// The last 2,000 edits are unstable all the time, as with a distant member.
+    @Test
+    void aFoldKeepsTheBytesOfManyUnstableEdits() {
+        var clocks = new ArrayDeque<VectorClock>();
+        IntConsumer step =
+                i -> {
+                    setBit(A, clock.total() + 1, 100_000);
+                    if (i % 50 == 0) {
+                        clocks.add(clock);
+                        string = clocks.size() > 40 ? string.stabilize(clocks.remove()) : string;
+                    }
+                    var _ = string.bytes().at(0);
+                };
+        var _ = allocated(3_000, step);
+
+        assertThat(allocated(10_000, step)).isLessThan(5_000);
+        assertThat(string.value()).isEqualTo(Images.reloaded(StringValue.TYPE, string).value());
     }
 
     @Test

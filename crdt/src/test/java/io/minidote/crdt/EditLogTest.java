@@ -67,8 +67,9 @@ class EditLogTest {
             var added = new ArrayList<Edits.Entry>();
             for (var left = random.nextInt(9) == 0 ? 3 : 1; left > 0; left--) {
                 added.add(new Edits.Entry(own, first.plus(added.size()), any(random), List.of()));
-                log = log.with(added.getLast());
             }
+            log = added.size() == 1 ? log.with(added.getFirst()) : log.with(added);
+            log = i % 97 == 0 ? log.packed() : log;
             clock = clock.with(added.getLast().dot());
             if (random.nextInt(20) == 0) {
                 var raised = ++rank;

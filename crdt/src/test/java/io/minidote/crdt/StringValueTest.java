@@ -6,13 +6,13 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Quota;
 import io.minidote.clock.Dot;
-import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.History.Event;
 import io.minidote.crdt.StringValue.Effect;
 import io.minidote.crdt.StringValue.Operation;
+import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.MixedSum;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.Stamp;
@@ -400,7 +400,7 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                                         state.edits()
                                                 .settle(
                                                         Trial.EVERYTHING,
-                                                        DotSet.EMPTY,
+                                                        Adjusted.nothing(),
                                                         Quota.unlimited()));
                         return settled.stabilize(stable);
                     }
