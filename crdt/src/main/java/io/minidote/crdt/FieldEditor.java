@@ -62,19 +62,41 @@ final class FieldEditor {
         }
     }
 
-    /// The same for the only effect at its name. Most are assignments that have seen a plain
-    /// string, and replace it in its bytes.
+    /// The same for the only effect on a field. Most add, replace or remove a plain string, and
+    /// change only its bytes.
     void applyOnly(Field.Effect<?, ?, ?> effect, Stamp stamp) {
-        var field = effect.field();
-        if (effect.effect() instanceof StringValue.Effect.Assign assign
-                && assign.seen().isEmpty()
-                && base.dues().isEmpty()
-                && !base.isDeleted(field, stamp)
-                && objects.overwrite(field, assign.bytes(), stamp)) {
-            turnTo(field.key());
-        } else {
+        var hasNoLives = dues == null && base.dues().isEmpty();
+        if (!hasNoLives || !applyToBytes(effect.field(), effect.effect(), stamp)) {
             apply(effect, stamp);
         }
+    }
+
+    /// @return false, without a change, if the effect needs the string as an object
+    private boolean applyToBytes(Field<?, ?, ?> field, Object effect, Stamp stamp) {
+        int more;
+        if (effect instanceof StringValue.Effect.Assign(var bytes, var seen, _)
+                && seen.isEmpty()
+                && !base.isDeleted(field, stamp)) {
+            if (objects.overwrite(field, bytes, stamp)) {
+                more = 0;
+            } else if (objects.add(field, bytes, stamp)) {
+                more = 1;
+            } else {
+                return false;
+            }
+        } else if (effect instanceof StringValue.Effect.Reset(var seen)
+                && seen.isEmpty()
+                && !base.isDeleted(field, stamp)
+                && objects.remove(field, stamp)) {
+            more = -1;
+        } else {
+            return false;
+        }
+        turnTo(field.key());
+        string = more < 0 ? StringValue.EMPTY : null; // its expiry may follow a reset
+        shown += more;
+        strings += more;
+        return true;
     }
 
     /// Removes a string and its expiry, with all their metadata.

@@ -34,12 +34,24 @@ record FieldResets(Fields base, boolean dropsLives) {
     List<Field.Effect<?, ?, ?>> prepareResets(Collection<Field<?, ?, ?>> fields, ReplicaId self) {
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
         for (var field : fields) {
-            var reset = prepareReset(field, base.objects().get(field), self);
+            var reset =
+                    base.objects().plainDot(field) == null
+                            ? prepareReset(field, base.objects().get(field), self)
+                            : resetOfPlain(field);
             if (reset != null) {
                 resets.add(reset);
             }
         }
         return resets;
+    }
+
+    /// A plain string has no increments to name, so its bytes are not read.
+    private Field.@Nullable Effect<?, ?, ?> resetOfPlain(Field<?, ?, ?> field) {
+        return base.isHidden(field)
+                ? null
+                : new Field.Effect<>(
+                        new Field<>(field.key(), StringValue.TYPE),
+                        new StringValue.Effect.Reset(List.of()));
     }
 
     /// The effect that undoes all updates of a field that this replica has seen, if it has any.

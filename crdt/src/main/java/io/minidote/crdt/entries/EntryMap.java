@@ -691,10 +691,47 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         /// @param key not changed by this editor so far
         /// @return false, without a change, if the assignment needs [#put]
         public boolean overwrite(K key, Bytes value, Stamp stamp) {
-            var earlier = value.length() > LONGEST_OVERWRITTEN ? null : old.plainDot(key);
-            if (earlier == null || !stamp.saw(earlier)) {
-                return false;
+            var isPossible = value.length() <= LONGEST_OVERWRITTEN && hasSeenPlain(key, stamp);
+            if (isPossible) {
+                putPlain(key, value, stamp);
             }
+            return isPossible;
+        }
+
+        /// The same for a key without an entry.
+        public boolean add(K key, Bytes value, Stamp stamp) {
+            var isPossible = value.length() <= LONGEST_OVERWRITTEN && !old.contains(key);
+            if (isPossible) {
+                base =
+                        base == EntryBase.NONE
+                                ? new EntryBase(stamp.dot().counter(), stamp.time().packed())
+                                : base;
+                putPlain(key, value, stamp);
+            }
+            return isPossible;
+        }
+
+        /// The same for a reset, which leaves nothing of such a value.
+        public boolean remove(K key, Stamp stamp) {
+            var isPossible = hasSeenPlain(key, stamp);
+            if (isPossible) {
+                var place = PersistentMap.place(key);
+                tree.remove(place, old.form.name(key));
+                if (living != null) {
+                    living.remove(place, old.form.name(key));
+                }
+                noteChange(place, false, DotSet.EMPTY);
+                latest = old.remember(null, key, old.form.nothing(key));
+            }
+            return isPossible;
+        }
+
+        private boolean hasSeenPlain(K key, Stamp stamp) {
+            var earlier = old.plainDot(key);
+            return earlier != null && stamp.saw(earlier);
+        }
+
+        private void putPlain(K key, Bytes value, Stamp stamp) {
             var dot = stamp.dot();
             var head = beginEntry(key);
             base.writeStamp(dot.replica(), dot.counter(), stamp.time().packed(), head);
@@ -707,7 +744,6 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             }
             noteChange(place, false, dot);
             latest = null;
-            return true;
         }
 
         /// @param dots see [EntryForm#dots]
