@@ -16,6 +16,11 @@ public final class ByteRange {
         return show(all.array(), 0, all.length());
     }
 
+    /// Shows the bytes from `start` up to, not including, `end`, and returns this range.
+    public ByteRange show(Bytes all, int start, int end) {
+        return show(all.array(), start, end);
+    }
+
     /// Shows the name of an entry, and returns this range.
     public ByteRange showName(TreeEntry entry) {
         var leaf = entry.leaf;

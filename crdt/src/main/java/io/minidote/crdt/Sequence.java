@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -28,11 +29,11 @@ import io.minidote.crdt.sequence.Runs;
 import io.minidote.crdt.sequence.Runs.Place;
 import io.minidote.crdt.sequence.SequenceMerge;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
@@ -178,6 +179,11 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return content.closed();
     }
 
+    /// See [GappedRuns#hasPushes].
+    boolean hasPushes() {
+        return content.hasPushes();
+    }
+
     /// Whether each tree is one leaf.
     boolean isSmall() {
         return content.isSmall();
@@ -185,6 +191,11 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     public long size() {
         return content.size();
+    }
+
+    /// About the average length of its elements, and rather more.
+    public long elementBytes() {
+        return content.elementWeight();
     }
 
     /// The element at an index; empty if there is none.
@@ -198,8 +209,15 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         if (to - from <= 1) {
             return from >= to ? List.of() : List.of(content.get(from));
         }
-        return Collections.unmodifiableList(
-                Arrays.asList(content.slice(from, Math.toIntExact(to - from))));
+        var slice = new ArrayList<Bytes>(Math.toIntExact(to - from));
+        forEach(from, to, element -> slice.add(element.toBytes()));
+        return Collections.unmodifiableList(slice);
+    }
+
+    /// Shows the same elements without an object for each. A range is valid until the action
+    /// returns.
+    public void forEach(long from, long to, Consumer<ByteRange> action) {
+        content.show(from, Math.toIntExact(to - from), action);
     }
 
     /// The first index of an element in the same range as that of [#slice], or -1.
@@ -356,7 +374,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
             for (var next = Math.max(0, from); next < to; next += names.getLast().count()) {
                 if (hasRanges && names.size() / FEW_RUNS >= stretches.size()) {
                     // Pushes that continue each other count as one run, as they do in the trees.
-                    return content.hasPushes()
+                    return hasPushes()
                             ? of(runs()).without(stretches, true)
                             : Prepared.as(new Effect.DeleteRanges(ranges(stretches)));
                 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +68,33 @@ class JoinedChangesTest {
                 .allMatch(it -> it.state.value().equals(replicas.getFirst().twin.value()));
     }
 
+    /// A queue of jobs is mostly empty, and its removed runs are many.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void soIsThatOfAShortQueue(int seed) {
+        var random = new Random(seed * 0x9E3779B97F4A7C15L);
+        var push = seed % 2;
+        var withPushes = 0;
+        for (var step = 0; step < 150; step++) {
+            var replica = replicas.get(random.nextInt(3));
+            switch (random.nextInt(20)) {
+                case 0, 1, 2, 3, 4, 5 -> deliver(replica, replicas.get(random.nextInt(3)).clock);
+                case 6 -> stabilize(replica);
+                default ->
+                        work(
+                                replica,
+                                random.nextInt(40),
+                                size ->
+                                        operation(
+                                                size > random.nextInt(3) ? 3 - push : push,
+                                                size,
+                                                random));
+            }
+            withPushes += replica.state.size() < 5 && replica.state.hasPushes() ? 1 : 0;
+        }
+        assertThat(withPushes).as("short queues with pushes beside the trees").isGreaterThan(10);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, -1})
     void pushesLeaveFullLeavesHoweverOftenTheyBecomeStable(int end) {
@@ -113,14 +141,24 @@ class JoinedChangesTest {
     }
 
     private void work(Replica replica, Random random, boolean moves) {
-        var one = new Sent(new ArrayList<>(), new ArrayList<>());
         var habits = List.of(random.nextInt(4), random.nextInt(4));
-        for (var left = random.nextInt(1 << random.nextInt(9)); left >= 0; left--) {
-            var kind =
-                    random.nextInt(20) == 0
-                            ? random.nextInt(moves ? 8 : 7)
-                            : habits.get(random.nextInt(2));
-            var operation = operation(kind, replica.state.size(), random);
+        work(
+                replica,
+                random.nextInt(1 << random.nextInt(9)),
+                size -> {
+                    var kind =
+                            random.nextInt(20) == 0
+                                    ? random.nextInt(moves ? 8 : 7)
+                                    : habits.get(random.nextInt(2));
+                    return operation(kind, size, random);
+                });
+    }
+
+    /// @param next gives the operation for a list of some size
+    private void work(Replica replica, int further, LongFunction<Operation> next) {
+        var one = new Sent(new ArrayList<>(), new ArrayList<>());
+        for (var left = further; left >= 0; left--) {
+            var operation = next.apply(replica.state.size());
             if (replica.state.prepare(operation, replica.id, Capability.NEWEST_LEVEL)
                     instanceof Prepared.Effect<Effect>(var effect)) {
                 if (effect instanceof Effect.Insert) {

@@ -1,5 +1,6 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The elements of a `Sequence` that clients see, without their names. Reads use nothing else.
@@ -180,11 +182,11 @@ public final class ElementRope extends Rope<ElementRope> {
         return new View(this, index, 1).get(0);
     }
 
-    /// Copies `count` elements from an index on.
-    void copy(long from, int count, Bytes[] into, int at) {
+    /// Shows `count` elements from an index on, each in `range`.
+    void show(long from, int count, ByteRange range, Consumer<ByteRange> action) {
         if (height == 0) {
-            for (var i = 0; i < count; i++) {
-                into[at + i] = Cells.get(cells, (int) size, (int) from + i);
+            for (var i = from; i < from + count; i++) {
+                action.accept(range.show(cells, start(i), start(i + 1)));
             }
             return;
         }
@@ -193,7 +195,7 @@ public final class ElementRope extends Rope<ElementRope> {
             var child = children[(int) (found % MOST_CHILDREN)];
             var index = from + done - found / MOST_CHILDREN;
             var some = (int) Math.min(count - done, child.size - index);
-            child.copy(index, some, into, at + done);
+            child.show(index, some, range, action);
             done += some;
         }
     }

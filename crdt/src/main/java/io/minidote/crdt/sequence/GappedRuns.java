@@ -1,5 +1,6 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -10,6 +11,7 @@ import io.minidote.crdt.sequence.Run.Content;
 import io.minidote.crdt.sequence.Runs.Place;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A [RunList] with a *gap*: a few adjacent elements that the runs still show, although they are
@@ -83,7 +85,7 @@ public final class GappedRuns implements Weighed {
 
     /// See [Runs#isSmall].
     public boolean isSmall() {
-        return !hasGap() && runs instanceof Runs trees && trees.isSmall();
+        return !hasGap() && runs.isSmall();
     }
 
     @Override
@@ -93,6 +95,11 @@ public final class GappedRuns implements Weighed {
                 : Weighed.object(36)
                         + runs.weight()
                         + (hasGap() ? Weighed.array(4L * removals.length) + removalsWeight : 0);
+    }
+
+    /// About the average memory of an element, without its metadata.
+    public long elementWeight() {
+        return runs.elementsWeight() / Math.max(1, runs.shown());
     }
 
     /// See `Crdt.load`.
@@ -135,12 +142,12 @@ public final class GappedRuns implements Weighed {
         return runs.get(inRuns(index));
     }
 
-    public Bytes[] slice(long begin, int count) {
-        var slice = new Bytes[count];
+    /// Shows `count` elements from an index on. A range is valid until the action returns.
+    public void show(long begin, int count, Consumer<ByteRange> action) {
+        var range = new ByteRange();
         var first = Math.clamp(from - begin, 0, count);
-        runs.copy(begin, first, slice, 0);
-        runs.copy(inRuns(begin + first), count - first, slice, first);
-        return slice;
+        runs.show(begin, first, range, action);
+        runs.show(inRuns(begin + first), count - first, range, action);
     }
 
     /// The visible elements. They may be a changed copy.
@@ -191,16 +198,11 @@ public final class GappedRuns implements Weighed {
     }
 
     private GappedRuns without(Names names, Dot remove) {
-        var base = runs.base();
         var count = names.count();
-        var holding = base.hasMoves() || count > WIDEST ? List.<Place>of() : base.holding(names);
-        var place = holding.size() == 1 ? holding.getFirst() : null;
-        if (place == null
-                || place.run().shown() == 0
-                || place.run().places().countCommon(names) < count) {
+        var first = runs.base().hasMoves() || count > WIDEST ? -1 : runs.indexOf(names);
+        if (first < 0) {
             return of(closed().without(List.of(names), remove));
         }
-        var first = runs.beforeBase() + place.before() + place.run().indexOf(names.first());
         if (!hasGap() || Math.max(end(), first + count) - Math.min(from, first) <= WIDEST) {
             return widened(first, count, remove);
         }
@@ -235,14 +237,15 @@ public final class GappedRuns implements Weighed {
     /// Closes a gap that would keep much memory, or that would keep a small sequence from being
     /// stored as [its leaves][Runs#writeLeaves].
     public GappedRuns bounded() {
-        var elements = runs.base().elements();
-        var mayStay =
-                !hasGap()
-                        || elements.height > 0
-                                && size() > removals.length
-                                && elements.weight() * removals.length
-                                        <= MOST_BYTES * elements.size;
-        return mayStay ? this : of(closed());
+        return !hasGap() || !runs.isSmall() && keepsLittle() ? this : of(closed());
+    }
+
+    /// The average tells little about a gap that has most elements, as that of a short queue does.
+    private boolean keepsLittle() {
+        var weight = runs.elementsWeight();
+        return size() > removals.length
+                ? weight * removals.length <= MOST_BYTES * runs.shown()
+                : weight <= MOST_BYTES;
     }
 
     // --- closing the gap

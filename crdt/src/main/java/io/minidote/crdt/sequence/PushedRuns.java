@@ -1,5 +1,6 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -10,6 +11,7 @@ import io.minidote.crdt.sequence.Runs.Place;
 import io.minidote.crdt.sequence.SequenceTree.Spot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// [Runs] with the latest pushes beside their trees: adjacent inserts of one element each, before
@@ -76,7 +78,7 @@ final class PushedRuns extends RunList {
     static @Nullable RunList of(Runs base, Spot spot, List<Run> brought) {
         if (!isPush(spot, brought)
                 || spot.index() > 0 && spot.index() < base.shown()
-                || base.elements().height == 0
+                || base.isSmall()
                 || base.tree().bounds[RunBounds.DEFERRED] > 0) {
             return null;
         }
@@ -148,8 +150,8 @@ final class PushedRuns extends RunList {
         return base;
     }
 
-    @Override
-    int beforeBase() {
+    /// Number of visible elements before those of the base.
+    private int beforeBase() {
         return before == 0 ? pushes.length : 0;
     }
 
@@ -235,6 +237,16 @@ final class PushedRuns extends RunList {
     }
 
     @Override
+    long indexOf(Names names) {
+        var index = indexOf(names.first());
+        if (index >= 0) {
+            return names.count() == 1 ? before + index : -1;
+        }
+        var inBase = base.indexOf(names);
+        return inBase < 0 ? -1 : beforeBase() + inBase;
+    }
+
+    @Override
     boolean has(Dot dot) {
         return indexOf(Position.of(dot, 0)) >= 0 || base.has(dot);
     }
@@ -247,19 +259,29 @@ final class PushedRuns extends RunList {
     }
 
     @Override
-    void copy(long from, int count, Bytes[] into, int at) {
+    void show(long from, int count, ByteRange range, Consumer<ByteRange> action) {
         var first = Math.clamp(before - from, 0, count);
         var last = Math.clamp(before + pushes.length - from, 0, count);
-        base.copy(from, first, into, at);
-        pushed.copy(from + first - before, last - first, into, at + first);
-        base.copy(from + last - pushes.length, count - last, into, at + last);
+        base.show(from, first, range, action);
+        pushed.show(from + first - before, last - first, range, action);
+        base.show(from + last - pushes.length, count - last, range, action);
+    }
+
+    @Override
+    long elementsWeight() {
+        return base.elementsWeight() + pushed.weight();
+    }
+
+    @Override
+    public boolean isSmall() {
+        return false;
     }
 
     @Override
     ElementRope elements() {
-        var added = new Bytes[pushes.length];
-        pushed.copy(0, added.length, added, 0);
-        return base.elements().replace(before, before, List.of(added));
+        var added = new ArrayList<Bytes>(pushes.length);
+        pushed.show(0, pushes.length, new ByteRange(), element -> added.add(element.toBytes()));
+        return base.elements().replace(before, before, added);
     }
 
     // --- stability

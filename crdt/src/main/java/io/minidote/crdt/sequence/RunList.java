@@ -1,5 +1,6 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -8,6 +9,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.sequence.Runs.Place;
 import io.minidote.crdt.sequence.SequenceTree.Spot;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The runs of a sequence in their order, as far as inserts and reads need them. An immutable
@@ -50,8 +52,18 @@ public abstract sealed class RunList implements Weighed permits Runs, PushedRuns
 
     abstract Bytes get(long index);
 
-    /// Copies `count` elements from an index on.
-    abstract void copy(long from, int count, Bytes[] into, int at);
+    /// Shows `count` elements from an index on, each in `range`.
+    abstract void show(long from, int count, ByteRange range, Consumer<ByteRange> action);
+
+    /// The index of the first of these elements, if one visible run has them all; otherwise -1. No
+    /// element may have been moved.
+    abstract long indexOf(Names names);
+
+    /// The weight of the visible elements.
+    abstract long elementsWeight();
+
+    /// See [Runs#isSmall].
+    public abstract boolean isSmall();
 
     /// The visible elements.
     abstract ElementRope elements();
@@ -61,9 +73,6 @@ public abstract sealed class RunList implements Weighed permits Runs, PushedRuns
 
     /// The runs that lie in the trees already.
     abstract Runs base();
-
-    /// Number of visible elements before those of the [#base].
-    abstract int beforeBase();
 
     /// All runs in trees.
     ///

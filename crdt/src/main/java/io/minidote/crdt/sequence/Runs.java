@@ -1,5 +1,6 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -21,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -122,11 +124,6 @@ public final class Runs extends RunList {
     }
 
     @Override
-    int beforeBase() {
-        return 0;
-    }
-
-    @Override
     Runs trees(VectorClock stable) {
         return this;
     }
@@ -155,8 +152,13 @@ public final class Runs extends RunList {
     }
 
     @Override
-    void copy(long from, int count, Bytes[] into, int at) {
-        elements.copy(from, count, into, at);
+    void show(long from, int count, ByteRange range, Consumer<ByteRange> action) {
+        elements.show(from, count, range, action);
+    }
+
+    @Override
+    long elementsWeight() {
+        return elements.weight();
     }
 
     // --- places
@@ -284,6 +286,17 @@ public final class Runs extends RunList {
                 && RunBounds.mayHave(
                         tree.bounds, replica, RunBounds.key(dot.counter(), 0), Long.MAX_VALUE)
                 && find(Position.of(dot, 0)) != null;
+    }
+
+    @Override
+    long indexOf(Names names) {
+        var holding = holding(names);
+        var place = holding.size() == 1 ? holding.getFirst() : null;
+        return place == null
+                        || place.run.shown() == 0
+                        || place.run.places().countCommon(names) < names.count()
+                ? -1
+                : place.before + place.run.indexOf(names.first());
     }
 
     /// The runs that have some of these places, in order.
@@ -507,6 +520,7 @@ public final class Runs extends RunList {
     // --- the form in a record
 
     /// Whether each tree is one leaf, so that [#writeLeaves] can write it.
+    @Override
     public boolean isSmall() {
         return tree instanceof RunLeaf && elements.height == 0;
     }

@@ -19,6 +19,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.BulkStrings;
 import io.minidote.doors.redis.types.ListKeys;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
@@ -215,13 +216,24 @@ public final class Lists {
     }
 
     static List<Bytes> slice(Sequence list, long from, long to) {
-        Charges.bytes(
-                to - from < 2
-                        ? 0
-                        : Sequence.TYPE.extent().value().applyAsLong(list)
-                                / list.size()
-                                * (to - from));
+        charge(list, to - from);
         return list.slice(from, to);
+    }
+
+    /// Reserves memory for a copy of some elements.
+    private static void charge(Sequence list, long count) {
+        Charges.bytes(
+                count < 2
+                        ? 0
+                        : Sequence.TYPE.extent().value().applyAsLong(list) / list.size() * count);
+    }
+
+    private static Answer elements(Sequence list, Range range) {
+        var count = range.to() - range.from();
+        charge(list, count);
+        var reply = new BulkStrings((list.elementBytes() + Long.BYTES) * (count + 1));
+        list.forEach(range.from(), range.to(), reply::add);
+        return reply.build(Answer.Shape.ARRAY);
     }
 
     private static Answer range(ReadContext context, Request request) {
@@ -235,8 +247,7 @@ public final class Lists {
                 request,
                 list ->
                         Range.of(start.getAsLong(), end.getAsLong(), list.size())
-                                .map(range -> slice(list, range.from(), range.to()))
-                                .<Answer>map(elements -> new Answer.Many(Answer.bytes(elements)))
+                                .map(range -> elements(list, range))
                                 .orElse(Answer.NOTHING));
     }
 
