@@ -13,6 +13,7 @@ public interface Form<V> {
     /// @return whether it was written
     boolean write(V value, CausalWriter out);
 
+    /// The result must not refer to the bytes of the reader, which the next value may overwrite.
     V read(CausalReader in);
 
     /// Reads the first parts of values that are about to be used, so that their cache misses

@@ -238,6 +238,12 @@ final class Records {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
     }
 
+    /// Copies the value to the beginning of an array.
+    void copyValue(Header record, byte[] into) {
+        var at = blocks.offset(record.address) + HEADER + record.keyLength();
+        blocks.chunk(record.address).get(at, into, 0, record.valueLength());
+    }
+
     void send(int record, KeyMap.Sink<?> sink) {
         sink.acceptBytes(
                 blocks.chunk(record),

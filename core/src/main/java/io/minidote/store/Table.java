@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.Arrays;
@@ -34,6 +35,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Bytes that may wait for a collection before it is requested.
     private static final long MUCH = 16 << 20;
 
+    /// A new array for a value of up to this length costs no more than reusing one.
+    private static final int SHORT = 32;
+
     private final Layout layout;
     private final Object owner;
     private final Form<V> form;
@@ -48,6 +52,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// The current value as bytes.
     private final CausalWriter value = new CausalWriter(replicas);
+
+    /// The bytes of the value that was found last.
+    private byte[] found = {};
 
     /// The version of the current changes. Views have earlier ones.
     private long version = 1;
@@ -114,7 +121,20 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     @Override
     public Optional<V> find(Bytes key) {
-        return reader.read(locate(key), boxes.newest(), key);
+        var record = locate(key);
+        return header.form() == Records.BYTES && header.valueLength() > SHORT
+                ? Optional.ofNullable(records.hasKey(header, key) ? decodeLocated() : null)
+                : reader.read(record, boxes.newest(), key);
+    }
+
+    /// Decodes the value of [#newest] without a new array for its bytes.
+    private V decodeLocated() {
+        var length = header.valueLength();
+        if (found.length < length) {
+            found = new byte[2 * length];
+        }
+        records.copyValue(header, found);
+        return form.read(new CausalReader(Bytes.owning(found), length, replicas));
     }
 
     @Override

@@ -32,9 +32,14 @@ public class ByteReader {
     protected int uncheckedUpTo = -1;
 
     public ByteReader(Bytes bytes) {
+        this(bytes, bytes.length());
+    }
+
+    /// Reads only the first `length` bytes.
+    public ByteReader(Bytes bytes, int length) {
         this.bytes = bytes;
         array = bytes.array();
-        limit = array.length;
+        limit = length;
     }
 
     /// The bytes that it reads from.

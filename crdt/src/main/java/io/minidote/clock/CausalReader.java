@@ -39,7 +39,12 @@ public final class CausalReader extends ByteReader {
 
     /// @param known the numbers that the writer was given
     public CausalReader(Bytes bytes, ReplicaNumbers known) {
-        super(bytes);
+        this(bytes, bytes.length(), known);
+    }
+
+    /// Reads only the first `length` bytes.
+    public CausalReader(Bytes bytes, int length, ReplicaNumbers known) {
+        super(bytes, length);
         replicas = known;
     }
 
