@@ -158,7 +158,9 @@ final class Steps {
             begin(inputs);
         } else if (mergeHandler.hasHandedOver()) { // the node answers all requests
             inputs.stream().filter(Input.Persisted.class::isInstance).forEach(router::handle);
-            var _ = data.release();
+            if (data.release()) {
+                data.reportPublished();
+            }
             data.flush();
             return data.drain();
         } else if (onlyReleases(inputs)) {

@@ -14,6 +14,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.FailoverSettings.BarrierMode;
 import io.minidote.replica.Input;
+import io.minidote.replica.KeyChange;
 import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Machine;
 import io.minidote.state.Digest;
@@ -146,6 +147,28 @@ class InPlaceMergeTest extends TransferScenario {
         cluster.fate = List::of;
         pass(15);
         assertBothHave(60);
+    }
+
+    @Test
+    void listenersLearnOfAWriteThatReachesTheDiskAfterThePauseHasBegun() {
+        begin(_ -> false);
+        write(a, 0, 30);
+        write(b, 30, 60);
+        b.prune();
+        cluster.fate = InPlaceMergeTest::withoutUpdates;
+        a.step(new Input.Notify(true));
+        a.holdMerge = true;
+        a.holdDisk = true;
+        var _ = a.update(new Change<>(key(99), new StringValue.Operation.Assign(Bytes.of("x"))));
+        healFor(10);
+        a.holdDisk = false;
+        a.persist();
+
+        assertThat(a.paused).isPresent();
+        assertThat(a.notices)
+                .anyMatch(it ->
+                        it instanceof KeyChange.Changed change
+                                && change.key().equals(key(99).key()));
     }
 
     @Test

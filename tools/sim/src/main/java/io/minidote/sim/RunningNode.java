@@ -475,7 +475,11 @@ final class RunningNode {
     private void carryOut(Action action) throws IOException {
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
-            case Action.StoreReports(var reports) -> sideFiles.store(reports);
+            case Action.StoreReports(var reports) -> {
+                sideFiles.store(reports);
+                Optional.ofNullable(reports.get(self))
+                        .ifPresent(own -> run.tell(new Event.ReportStored(self, own.time())));
+            }
             case Action.StoreTimeFloor(var floor) -> sideFiles.store(floor);
             case Action.MarkTime(var mark) -> revisits.mark(mark);
             case Action.Publish(var view) -> {

@@ -5,6 +5,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CopyRule;
@@ -226,6 +227,9 @@ public sealed interface Event {
     record Adopted(ReplicaId at, VectorClock clock) implements Event {}
 
     record Sent(ReplicaId at, Envelope envelope) implements Event {}
+
+    /// A replica has stored its own report, which a node on a copy of its disk counts.
+    record ReportStored(ReplicaId at, HybridTime time) implements Event {}
 
     /// A message arrived and was taken for whole.
     ///

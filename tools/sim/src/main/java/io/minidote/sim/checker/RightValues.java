@@ -60,6 +60,7 @@ final class RightValues extends Checker {
                         .rightTime(
                                 DriftingClock.BEGINNING.toEpochMilli() + stepped.micros() / 1_000);
             }
+            case Event.ReportStored(var at, var time) -> model.removals().told(at, time);
             case Event.Sent(var at, var envelope) -> {
                 if (envelope.message() instanceof PeerMessage.Delivered report) {
                     model.removals().told(at, report.time());
