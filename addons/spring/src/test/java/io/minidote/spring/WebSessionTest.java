@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
 import io.minidote.base.Decoded;
@@ -23,6 +24,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +53,34 @@ class WebSessionTest {
             Programs.withStarter(new WebApplicationContextRunner(), Map.of());
     private final WebApplicationContextRunner alone =
             program.withPropertyValues("minidote.in-memory=true");
+
+    @Test
+    void aRequestCostsTheSameInASessionOfAnySize() {
+        alone.run(context ->
+                assertThat(allocatedByARequest(context, 2_000))
+                        .isLessThan(allocatedByARequest(context, 2) + 400_000));
+    }
+
+    /// The least bytes that all threads allocate for a request that reads one attribute.
+    private static long allocatedByARequest(ApplicationContext context, int attributes) {
+        var all = new HashMap<String, Object>();
+        IntStream.range(0, attributes).forEach(i -> all.put("name " + i, "value " + i));
+        var id = saveNew(context, all);
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        var least = Long.MAX_VALUE;
+        for (var i = 0; i < 50; i++) {
+            var before = threads.getTotalThreadAllocatedBytes();
+            change(
+                    context,
+                    id,
+                    session -> {
+                        assertThat(session.<String>getAttribute("name 1")).isEqualTo("value 1");
+                        session.setLastAccessedTime(Instant.now());
+                    });
+            least = Math.min(least, threads.getTotalThreadAllocatedBytes() - before);
+        }
+        return least;
+    }
 
     @Test
     void attributesMergeSeparately() {

@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.spring.values.StoredValues;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,7 +31,9 @@ final class SessionAttributes {
     /// The session as it was read.
     private final StoredSession stored;
 
-    private final Map<String, Bytes> unused;
+    /// The names that were looked up in [#stored].
+    private final Set<String> used = new HashSet<>();
+
     private final Map<String, Object> objects = new HashMap<>();
 
     /// The contents of the objects as they are stored.
@@ -44,11 +45,10 @@ final class SessionAttributes {
     SessionAttributes(StoredValues values, StoredSession stored) {
         this.values = values;
         this.stored = stored;
-        unused = stored.attributes();
     }
 
     @Nullable Object get(String name) {
-        var bytes = unused.get(name);
+        var bytes = unused(name).orElse(null);
         if (bytes != null) {
             values.at(StoredSession.place(stored.id(), name))
                     .decode(bytes, stored.seal(name), "the session's attribute " + name)
@@ -56,20 +56,24 @@ final class SessionAttributes {
                         objects.put(name, object);
                         contents.put(name, values.content(object));
                     });
-            unused.remove(name);
+            used.add(name);
         }
         return objects.get(name);
     }
 
+    private Optional<Bytes> unused(String name) {
+        return used.contains(name) ? Optional.empty() : stored.attribute(name);
+    }
+
     Set<String> names() {
-        List.copyOf(unused.keySet()).forEach(this::get);
+        stored.attributes().keySet().forEach(this::get);
         return new HashSet<>(objects.keySet());
     }
 
     /// @param value null removes the attribute
     /// @return the previous value
     @Nullable Object set(String name, @Nullable Object value) {
-        var isStored = unused.containsKey(name) || contents.containsKey(name);
+        var isStored = unused(name).isPresent() || contents.containsKey(name);
         var previous = get(name);
         if (value != null) {
             objects.put(name, value);

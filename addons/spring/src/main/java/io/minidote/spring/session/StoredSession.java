@@ -139,6 +139,7 @@ record StoredSession(String id, RecursiveResetMap map) {
         return StoredValues.place(BUCKET, Bytes.of(id), Bytes.of(attribute));
     }
 
+    /// Takes a pass over the whole session, which a usual request avoids.
     Map<String, Bytes> attributes() {
         var attributes = new HashMap<String, Bytes>();
         for (var field : map.unsortedNames()) {
@@ -184,7 +185,9 @@ record StoredSession(String id, RecursiveResetMap map) {
         if (!to.equals(id)) {
             changes.addAll(move(to));
         }
-        changes.addAll(seals(save, sealer));
+        if (!to.equals(id) || sealer.isRetiringKeys()) {
+            changes.addAll(seals(save, sealer));
+        }
         changes.addAll(changes(to, save.attributes()));
         var accessed = Math.max(save.accessed().toEpochMilli(), number(ACCESSED).orElse(0));
         changes.add(assignment(to, ACCESSED, Bytes.of(accessed)));

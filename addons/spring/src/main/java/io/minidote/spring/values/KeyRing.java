@@ -112,6 +112,11 @@ final class KeyRing {
         return ends.containsKey(id);
     }
 
+    /// Whether some key that still counts has an end.
+    boolean hasEndAfter(Instant time) {
+        return ends.values().stream().anyMatch(time::isBefore);
+    }
+
     boolean lasts(long id, Instant time) {
         return time.isBefore(ends.getOrDefault(id, Instant.MAX));
     }

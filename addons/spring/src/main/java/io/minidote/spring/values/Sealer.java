@@ -11,6 +11,11 @@ public interface Sealer {
 
     Sealer NONE = (_, _, _, _) -> Optional.empty();
 
+    /// Whether a value that stays at its place may need a seal.
+    default boolean isRetiringKeys() {
+        return false;
+    }
+
     /// A seal for a value that moves to another place, or whose key is being retired.
     ///
     /// @param seal the present one; empty bytes for none

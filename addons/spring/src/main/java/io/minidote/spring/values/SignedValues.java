@@ -112,7 +112,19 @@ final class SignedValues implements ValueFormat {
         var ring = keys.ringToSign();
         var trust = new Trust(ring, keys.now());
         var acceptsUnsigned = ring.hasEnd(KeyRing.UNSIGNED) && keys.acceptsUnsigned(ring);
-        return (value, seal, from, to) -> {
+        return new Seals(trust, acceptsUnsigned);
+    }
+
+    private record Seals(Trust trust, boolean acceptsUnsigned) implements Sealer {
+
+        @Override
+        public boolean isRetiringKeys() {
+            return trust.ring().hasEndAfter(trust.now());
+        }
+
+        @Override
+        public Optional<Bytes> renew(Bytes value, Bytes seal, Bytes from, Bytes to) {
+            var ring = trust.ring();
             if (from.equals(to) && (ring.namesEndlessKey(value) || ring.namesEndlessKey(seal))) {
                 return Optional.empty();
             }
@@ -123,7 +135,7 @@ final class SignedValues implements ValueFormat {
             return isValid
                     ? Optional.of(Bytes.owning(ring.sign(ofSeal(to), bytes)))
                     : Optional.empty();
-        };
+        }
     }
 
     /// The keys at one moment.
