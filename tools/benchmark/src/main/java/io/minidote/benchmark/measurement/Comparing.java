@@ -5,7 +5,6 @@ import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.Contender;
 import io.minidote.benchmark.system.Minidote;
-import io.minidote.benchmark.workload.Workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ public record Comparing() implements Measurement {
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
         var quantities = new ArrayList<Quantity>();
-        for (var workload : bench.choice().among(Workload.values())) {
+        for (var workload : bench.choice().everyday()) {
             for (var depth : bench.choice().depths()) {
                 quantities.add(new Quantity(workload + ", depth " + depth, "thousand/s", Map.of()));
             }
@@ -54,7 +53,7 @@ public record Comparing() implements Measurement {
         var scale = bench.scale();
         try (var group = Group.start(bench, List.of(contender), 3)) {
             var port = group.ports().getFirst();
-            for (var workload : bench.choice().among(Workload.values())) {
+            for (var workload : bench.choice().everyday()) {
                 try (var clients = new Clients(workload, scale, group.ports())) {
                     for (var depth : bench.choice().depths()) {
                         clients.rate(

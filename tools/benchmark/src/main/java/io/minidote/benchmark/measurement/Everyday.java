@@ -26,7 +26,7 @@ public record Everyday(String name, int servers, Target mean, Target worst) impl
         var rows = new ArrayList<Row>();
         var counted = new ArrayList<Row>();
         try (var group = Group.start(bench, bench.besidePeers(new Minidote()), servers)) {
-            for (var workload : bench.choice().among(Workload.values())) {
+            for (var workload : bench.choice().everyday()) {
                 // The first workload also compiles the code that all have in common.
                 var warmUp =
                         bench.scale().warmUp().multipliedBy(servers * (rows.isEmpty() ? 3L : 1L));

@@ -5,7 +5,6 @@ import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.Bystanders;
 import io.minidote.benchmark.system.Named;
-import io.minidote.benchmark.workload.Workload;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -46,7 +45,7 @@ public record Features() implements Measurement {
         var rows = new ArrayList<Row>();
         try (var node = LocalCluster.start(List.of(place), List.of(), () -> {})) {
             node.awaitServing();
-            for (var workload : bench.choice().among(Workload.values())) {
+            for (var workload : bench.choice().everyday()) {
                 try (var clients =
                         new Clients(workload, bench.scale(), List.of(place.redisPort()))) {
                     for (var depth : bench.choice().depths()) {

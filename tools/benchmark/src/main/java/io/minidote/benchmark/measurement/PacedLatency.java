@@ -28,7 +28,7 @@ public record PacedLatency() implements Measurement {
         var workloads =
                 bench.choice().workloads().isEmpty()
                         ? List.of(Workload.SESSION, Workload.QUEUE)
-                        : bench.choice().among(Workload.values());
+                        : bench.choice().everyday();
         var scale = bench.scale();
         try (var group = Group.start(bench, bench.besidePeers(new Minidote()), 1)) {
             for (var workload : workloads) {

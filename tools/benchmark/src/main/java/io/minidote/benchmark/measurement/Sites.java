@@ -79,7 +79,7 @@ public record Sites() implements Measurement {
 
     /// Unless they are named, without plain reads and without a second kind of `SET`.
     private static List<Workload> workloads(Workbench bench) {
-        var chosen = new ArrayList<>(bench.choice().among(Workload.values()));
+        var chosen = new ArrayList<>(bench.choice().everyday());
         if (bench.choice().workloads().isEmpty()) {
             chosen.removeAll(List.of(Workload.GET, Workload.SET_BESIDE_BLPOP));
         }

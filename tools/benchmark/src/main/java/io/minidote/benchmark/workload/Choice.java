@@ -43,6 +43,10 @@ public record Choice(
         return workloads.isEmpty() || workloads.contains(name);
     }
 
+    public List<Workload> everyday() {
+        return workloads.isEmpty() ? List.copyOf(Workload.USUAL) : among(Workload.values());
+    }
+
     public <T> List<T> among(T[] all) {
         return Stream.of(all).filter(each -> has(each.toString())).toList();
     }

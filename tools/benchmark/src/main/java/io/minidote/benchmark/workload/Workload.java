@@ -1,6 +1,8 @@
 package io.minidote.benchmark.workload;
 
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,7 +22,15 @@ public enum Workload {
     QUEUE,
     LEADERBOARD,
     TIMELINE,
-    STREAM;
+    STREAM,
+    JOB,
+    LOCK,
+    CART,
+    VISITS,
+    PRESENCE;
+
+    /// The others run only if they are named.
+    static final Set<Workload> USUAL = EnumSet.range(SET, STREAM);
 
     static final String SHORT = "v".repeat(64);
     private static final String LONG = "v".repeat(300);
@@ -31,6 +41,13 @@ public enum Workload {
             local n = redis.call('INCR', KEYS[1])
             if n == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end
             return {n, redis.call('PTTL', KEYS[1])}\
+            """
+                    .replace(' ', '\t');
+
+    private static final String RELEASE =
+            """
+            if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
+            return redis.call('DEL', KEYS[1])\
             """
                     .replace(' ', '\t');
 
@@ -58,7 +75,17 @@ public enum Workload {
                     Steps.of(size / 5, i -> "ZADD top " + random.nextInt(size) + " p:" + i);
             case TIMELINE -> Steps.of(size / 500, i -> "LPUSH t:" + i + POSTS);
             case STREAM -> Steps.of(1, _ -> "XGROUP CREATE e g $ MKSTREAM");
-            case SET, SET_EX, SET_BESIDE_BLPOP, SESSION, LIMIT_MULTI, LIMIT_SCRIPT ->
+            case SET,
+                    SET_EX,
+                    SET_BESIDE_BLPOP,
+                    SESSION,
+                    LIMIT_MULTI,
+                    LIMIT_SCRIPT,
+                    JOB,
+                    LOCK,
+                    CART,
+                    VISITS,
+                    PRESENCE ->
                     Steps.of(0, _ -> "");
         };
     }
@@ -98,6 +125,24 @@ public enum Workload {
                     "XADD e MAXLEN ~ 10000 * kind click data "
                             + SHORT
                             + "; XREADGROUP GROUP g c COUNT 1 NOACK STREAMS e >";
+            case JOB ->
+                    """
+                    HSET j:%1$s:%2$s name mail data %3$s tries 0; LPUSH q%1$s %2$s; RPOP q%1$s;\
+                    HINCRBY j:%1$s:%2$s tries 1; HGETALL j:%1$s:%2$s; DEL j:%1$s:%2$s\
+                    """
+                            .formatted(site, i, LONG);
+            case LOCK ->
+                    "SET o:%1$s %2$s NX PX 30000; EVAL %3$s 1 o:%1$s %2$s"
+                            .formatted(key, random.nextLong(), RELEASE);
+            case CART ->
+                    "HINCRBY a:%1$s item:%2$s 1; HDEL a:%1$s item:%3$s; EXPIRE a:%1$s 86400; HGETALL a:%1$s"
+                            .formatted(key / 50, random.nextInt(12), random.nextInt(12));
+            case VISITS ->
+                    "SETBIT active %1$s 1; PFADD u:%2$s user:%1$s; HINCRBY h:%2$s %3$s 1"
+                            .formatted(key, random.nextInt(200), random.nextInt(24));
+            case PRESENCE ->
+                    "SADD r:%1$s user:%2$s; SREM r:%1$s user:%3$s; SISMEMBER r:%1$s user:0; SCARD r:%1$s"
+                            .formatted(key / 500, random.nextInt(100), random.nextInt(100));
         };
     }
 
