@@ -5,6 +5,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.json.JsonEffect;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
 import java.util.LinkedHashMap;
@@ -89,8 +90,14 @@ public record Execution(
         return effect == null
                 || logged.stream()
                         .anyMatch(each ->
-                                each.key().equals(step.key)
-                                        && each.effect().getClass() == effect.getClass());
+                                each.key().equals(step.key) && isAlike(effect, each.effect()));
+    }
+
+    /// All effects of a document have one class.
+    private static boolean isAlike(Object effect, Object logged) {
+        return effect instanceof JsonEffect
+                ? effect.equals(logged)
+                : effect.getClass() == logged.getClass();
     }
 
     /// The number of its effects in a transaction, less that of the objects which only it changes.
