@@ -27,7 +27,9 @@ import java.util.function.Supplier;
 /// An entry is two numbers: the time, and the key's [address][ExpiryFront#address]. Names and exact
 /// times are read from the records.
 ///
-/// The expiry itself is a part of the key's record. Each new deadline moves the entry here.
+/// The expiry itself is a part of the key's record. Each new deadline moves the entry here, also a
+/// later one. That takes 2 to 4 % of the time of sessions. An entry that stayed early could not be
+/// found when its key is deleted, and key events and evictions need the exact order.
 public final class KeyExpiryIndex {
 
     /// The time of a key without an expiry.
