@@ -160,6 +160,19 @@ class SequenceGrowthTest {
         });
     }
 
+    /// Round robin by `RPOPLPUSH` leaves a moved run for each element.
+    @Test
+    void aPopFromARotatedListReadsFewRuns() {
+        var size = 3_000;
+        a.pushes(0, size);
+        repeat(size, () -> a.does(new Operation.Move(-1, 1, 0)));
+        a.list = a.list.stabilize(a.clock);
+
+        var work = allocated(() -> repeat(200, () -> a.passes(0, size)));
+
+        assertThat(work / 200).isLessThan(28_000);
+    }
+
     @Test
     void aReturningMemberInsertsBesideRemovedElements() {
         a.pushes(0, 1_000);

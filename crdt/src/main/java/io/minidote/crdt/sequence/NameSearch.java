@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 ///
 /// It begins where the sequence was used last, then tries both ends, and passes over nodes by their
 /// [RunBounds]. That suffices for lists that grow at their ends. Only after several leaves without
-/// a result does it build and use [NameFilter]s.
+/// a result does it build and use [NameFilter]s, and at once for the elements that moves have
+/// brought.
 final class NameSearch {
 
     /// The runs that are sought.
@@ -86,6 +87,10 @@ final class NameSearch {
         return RunBounds.key(first.counter(), first.offset()) <= lastKey
                 && RunBounds.lastKey(run.typed(), first.counter(), first.offset(), run.size())
                         >= firstKey;
+    }
+
+    boolean hasElementsOf(Run moved) {
+        return moved.names().meets(names);
     }
 
     boolean offer(Place place) {

@@ -176,7 +176,8 @@ public final class RunLeaf extends RunNode {
 
     @Override
     boolean search(NameSearch search, long rank, long before) {
-        if (search.needsFilters() && !search.passes(filter())) {
+        var decodesRuns = search.followsMoves() && bounds[RunBounds.MOVED] > 0;
+        if ((decodesRuns || search.needsFilters()) && !search.passes(filter())) {
             return false;
         }
         var heads = heads();
@@ -184,8 +185,10 @@ public final class RunLeaf extends RunNode {
         for (var i = 0; i < size; i++) {
             var next = heads.read(i);
             if (!search.skips(next)
-                    && (search.followsMoves() && RunCodec.isMoved(heads.kind)
-                            || search.meets(heads.replica, heads.firstKey(), heads.lastKey()))
+                    && (search.meets(heads.replica, heads.firstKey(), heads.lastKey())
+                            || search.followsMoves()
+                                    && RunCodec.isMoved(heads.kind)
+                                    && search.hasElementsOf(heads.run(i)))
                     && search.offer(new Place(rank + i, elements, heads.run(i), 0))) {
                 return true;
             }
