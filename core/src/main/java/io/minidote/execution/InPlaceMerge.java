@@ -212,7 +212,7 @@ public final class InPlaceMerge {
                         : replayOn(theirs, lost, peak);
         return new Result(
                 saved(objects, theirs.view().answers()),
-                new Input.MergedInPlace(plan.donor(), lost, List.of()),
+                new Input.MergedInPlace(plan.donor(), plan.isRunAnnounced(), lost, List.of()),
                 true);
     }
 
@@ -330,6 +330,7 @@ public final class InPlaceMerge {
                 saved(objects.build(), theirs.answers()),
                 new Input.MergedInPlace(
                         plan.donor(),
+                        plan.isRunAnnounced(),
                         lost,
                         fragments == null ? List.of() : List.copyOf(fragments.keys())),
                 false);

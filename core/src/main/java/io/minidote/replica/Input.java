@@ -401,8 +401,10 @@ public sealed interface Input {
 
     /// This replica continues with the result of an [Action.MergeInPlace].
     ///
+    /// @param isRunAnnounced see [MergePlan]
     /// @param fragments see [io.minidote.eviction.Fragments]
-    record MergedInPlace(ReplicaId donor, LostWrites lost, List<Location> fragments)
+    record MergedInPlace(
+            ReplicaId donor, boolean isRunAnnounced, LostWrites lost, List<Location> fragments)
             implements Input {}
 
     /// An [Action.MergeInPlace] has failed, and this replica has its own data again.

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mine the clock of the replica
 /// @param theirs the clock of the donor's state
 /// @param theirBytes the size of its file
+/// @param isRunAnnounced whether the members need no announcement of the run of this process
 /// @param runs the marks of the replica's runs, at the last common event of each origin
 /// @param header the merged state without objects, and without the donor's answers
 /// @param mostWeight the limit of the merged data
@@ -27,6 +28,7 @@ public record MergePlan(
         VectorClock mine,
         VectorClock theirs,
         long theirBytes,
+        boolean isRunAnnounced,
         Map<Dot, Integer> runs,
         Folds.OfMerge folds,
         SavedState header,

@@ -172,6 +172,21 @@ class InPlaceMergeTest extends TransferScenario {
     }
 
     @Test
+    void aMergeInPlaceCausesNoFurtherUpdate() {
+        begin(_ -> false);
+        write(a, 0, 90);
+        write(b, 90, 91);
+        a.prune();
+        var own = b.view.clock().get(b.id);
+        b.atStart = List.of(new Input.CheckIdentity(Duration.ofSeconds(3)));
+
+        healFor(10);
+
+        assertThat(b.replays).hasSize(1);
+        assertThat(b.view.clock().get(b.id)).isEqualTo(own);
+    }
+
+    @Test
     void aMergeBesideTheDataThatRunsOutOfRoomContinuesInPlace() {
         begin(bytes -> bytes < 1 << 20);
         write(a, 0, 30);

@@ -452,7 +452,7 @@ public final class MergeHandler {
             turns.want(false);
             discard(view);
         } else if (!current.isWaiting() || !histories.awaitsAnswerOf(current.donor)) {
-            current.advance(turns, failover, tooLarge);
+            current.advance(turns, failover, history, tooLarge);
         }
     }
 
@@ -499,6 +499,9 @@ public final class MergeHandler {
     }
 
     public void merged(Input.MergedInPlace merged) {
+        if (merged.isRunAnnounced()) {
+            history.continueRun();
+        }
         merges.mergedInPlace(merged.lost());
         evictor.merged(merged.fragments());
         exchange.fetcher().mergedInPlace(merged.donor());
@@ -506,6 +509,9 @@ public final class MergeHandler {
 
     public void notMerged(Input.NotMerged failed) {
         var plan = failed.plan();
+        if (plan.isRunAnnounced()) {
+            history.continueRun();
+        }
         exchange.fetcher()
                 .refused(plan.donor(), plan.theirs(), failed.why(), failed.cause(), failed.pause());
         if (failed.cause() == Cause.MEMORY) {

@@ -12,6 +12,7 @@ import io.minidote.server.data.Merges;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.Exchange;
 import io.minidote.server.failover.FailoverHandler;
+import io.minidote.server.integrity.OwnHistory;
 import io.minidote.server.life.Life;
 import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
@@ -135,6 +136,7 @@ final class MergePause {
     void advance(
             PauseTurns turns,
             FailoverHandler failover,
+            OwnHistory history,
             Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
         switch (step) {
             case WAITING -> {
@@ -157,7 +159,9 @@ final class MergePause {
             case DRAINED -> {
                 step = Step.OVER;
                 var own = merges.handOver(theirs);
-                output.hold(new Action.MergeInPlace(own, plan(own, tooLarge)));
+                output.hold(
+                        new Action.MergeInPlace(
+                                own, plan(own, history.isRunAnnounced(), tooLarge)));
             }
             case SETTLING, DRAINING, OVER -> {}
         }
@@ -179,7 +183,8 @@ final class MergePause {
         return life.may(Work.TAKE_REQUESTS) && peers.isCutOff();
     }
 
-    private MergePlan plan(SavedState own, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
+    private MergePlan plan(
+            SavedState own, boolean isRunAnnounced, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
         var mine = own.view();
         var other = theirs.view();
         var heads = new TreeMap<>(own.heads());
@@ -207,6 +212,7 @@ final class MergePause {
                 clock,
                 other.clock(),
                 exchange.fetcher().fileBytes(),
+                isRunAnnounced,
                 merges.commonRuns(other.clock()),
                 data.folds().ofMerge(mine.stable(), other.stable()),
                 new SavedState(own.appends() + 1, view, heads, own.time(), chains.ends()),

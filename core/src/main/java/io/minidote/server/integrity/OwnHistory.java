@@ -135,4 +135,14 @@ public final class OwnHistory {
             life.renew(why);
         }
     }
+
+    public boolean isRunAnnounced() {
+        return !identityCheck.isRunUnannounced();
+    }
+
+    /// The process has only merged a state in place, and continues its run. An announcement would
+    /// be an update that the next member along a chain may need a further merge for, without end.
+    public void continueRun() {
+        identityCheck.runAnnounced();
+    }
 }
