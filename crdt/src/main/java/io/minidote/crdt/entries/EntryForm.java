@@ -69,7 +69,8 @@ public interface EntryForm<K, V> {
         return false;
     }
 
-    /// Whether a value stays an object, because each use would take too long to decode it.
+    /// Whether a value stays an object, because each use would take too long to decode it. The
+    /// answer may differ for equal values, so it holds only when a value is stored.
     default boolean isLarge(V value) {
         return false;
     }

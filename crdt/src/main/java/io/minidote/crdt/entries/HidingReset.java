@@ -156,7 +156,7 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
                 && pass.hasStep
                 && rule.isUsual(stored, named)
                 && !pass.layer.awaited().anyMatch(stamp::saw)
-                && (map.large.isEmpty() || !map.form.isLarge(stored))) {
+                && (map.large.isEmpty() || !pass.isLarge(key))) {
             pass.keep(rank, rank + 1, stamp.dot());
             return;
         }

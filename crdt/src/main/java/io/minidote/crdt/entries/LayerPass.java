@@ -53,7 +53,7 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
         visited.set(rank);
         if (!form.isTrace(after)
                 || form.isNothing(key, after)
-                || form.isLarge(before)
+                || isLarge(key)
                 || !after.equals(step.apply(before))
                 || !await(key, after)) {
             return false;
@@ -61,6 +61,11 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
         needsStep = needsStep || !after.equals(before);
         kept.set(rank);
         return true;
+    }
+
+    /// Whether the entry lacks its value, so that no layer can keep it.
+    boolean isLarge(K key) {
+        return layer.reader().large.contains(key);
     }
 
     /// Keeps entries of which the step makes traces that await nothing new but its reset.
