@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PackedFieldsTest {
 
     private static final ReplicaId A = new ReplicaId("a", 1);
+    private static final ReplicaId B = new ReplicaId("b", 1);
 
     private static final Edit SET_BIT = new Edit.SetBit(7, true);
 
@@ -40,6 +41,24 @@ class PackedFieldsTest {
 
         assertThat(restarted.map.get(field(7))).isEqualTo(running.map.get(field(7)));
         assertThat(restarted.bytes()).isEqualTo(running.bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 12, 30})
+    void mapsAreEqualWhicheverOfTheirStringsAreLarge(int edits) {
+        assertThat(restartedBetween(A, B, edits).map).isEqualTo(restartedBetween(B, A, edits).map);
+    }
+
+    /// Two origins edit a field each. The node restarts before the last edit of the first.
+    private static Replica restartedBetween(ReplicaId first, ReplicaId second, int edits) {
+        var before = new Replica();
+        before.update(A, 0, SET_BIT, 1); // so that all nodes give the origins the same numbers
+        before.update(B, 0, SET_BIT, 1);
+        before.update(first, first.equals(A) ? 1 : 2, SET_BIT, edits);
+        var after = before.restarted();
+        after.update(first, first.equals(A) ? 1 : 2, SET_BIT, 1);
+        after.update(second, second.equals(A) ? 1 : 2, SET_BIT, edits + 1);
+        return after;
     }
 
     private static Field<StringValue, StringValue.Operation, StringValue.Effect> field(int name) {

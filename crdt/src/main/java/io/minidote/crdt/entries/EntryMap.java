@@ -885,9 +885,9 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             }
             return true;
         }
-        if (large.size() == other.large.size()
-                && base.equals(other.base)
-                && (numbers.includes(other.numbers) || other.numbers.includes(numbers))) {
+        if (base.equals(other.base)
+                && (numbers.includes(other.numbers) || other.numbers.includes(numbers))
+                && hasLargeKeysOf(other)) {
             return tree.equals(other.tree) && large.equals(other.large);
         }
         var there = other.tree.at(0);
@@ -901,6 +901,14 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             }
         }
         return true;
+    }
+
+    private boolean hasLargeKeysOf(EntryMap<K, V> other) {
+        var isSame = large.size() == other.large.size();
+        for (var keys = large.keys(); isSame && keys.hasNext(); ) {
+            isSame = other.large.contains(keys.next());
+        }
+        return isSame;
     }
 
     @Override
