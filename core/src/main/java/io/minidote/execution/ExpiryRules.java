@@ -480,5 +480,17 @@ final class ExpiryRules {
         } else {
             forgetIfEmpty(key);
         }
+        addTimeToLife(key);
+    }
+
+    /// A life lacks its time beside a newer string, which the request may since have removed.
+    private void addTimeToLife(OpenKey key) {
+        var said = said(key);
+        if (said instanceof Expiry.Operation.ExpireAt || said instanceof Expiry.Operation.Persist) {
+            var life = timed(key, said);
+            if (life != said) {
+                say(key, life);
+            }
+        }
     }
 }

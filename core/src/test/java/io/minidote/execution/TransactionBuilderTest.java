@@ -22,16 +22,20 @@ import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.replica.Writing;
 import io.minidote.state.DedupWindow;
+import io.minidote.state.Location;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -214,5 +218,27 @@ class TransactionBuilderTest {
                 assertThat(content(state)).as("after %s", effects).isEqualTo(content(twin));
             }
         }
+    }
+
+    /// The life had no time because of the newer string, but that string has expired, and goes.
+    @Test
+    void aLifeHasItsTimeIfTheStringOfAWrongClockIsGone() {
+        var key = new Location(BUCKET, Bytes.of("k"));
+        var ahead = drafting(HybridTime.at(Instant.ofEpochMilli(9_000)));
+        var _ = ahead.update(key.string(), new StringValue.Operation.Assign(Bytes.of("v")));
+        var _ = ahead.update(key.expiry(), new Expiry.Operation.ExpireAt(1_000));
+        clock = clock.with(SELF, ahead.end().getLast().offset() + 1);
+        ahead.install(state);
+
+        var corrected = drafting(HybridTime.at(Instant.ofEpochMilli(2_000)));
+        var _ = corrected.update(key.expiry(), new Expiry.Operation.ExpireAt(5_000));
+        var _ =
+                corrected.update(
+                        key.object(AddWinsSet.TYPE), new AddWinsSet.Operation.Add(List.of(BUCKET)));
+
+        assertThat(corrected.end())
+                .filteredOn(effect -> effect.key().equals(key.expiry()))
+                .<Object>map(Effect::effect)
+                .containsExactly(new Expiry.Operation.Give(5_000, Optional.empty()));
     }
 }
