@@ -319,6 +319,21 @@ class ForcedSidesTest extends RemovalScenario {
                                 && envelope.message() instanceof PeerMessage.Accused);
     }
 
+    /// A copy of a's disk has admitted the edge.
+    @Test
+    void theClaimOfAnUnknownEdgeEndsNoHub() {
+        var cluster = Cluster.running("a");
+        var a = cluster.machine("a");
+        var edge = new ReplicaId("shop", 7);
+        var claim = new PeerMessage.YouAreForgotten(a.id, membership(a).remaining());
+        for (var i = 0; i < 4; i++) {
+            a.step(new Input.Received(new Envelope(edge, membership(a).cluster(), claim)));
+            cluster.pass(1_000);
+        }
+
+        assertThat(a.startOver).isFalse();
+    }
+
     /// a and b each admit a successor of c. Later the disk of a is restored, and only b is left.
     @Test
     void aRestoredReplicaCountsTwoLostReplicasOfOneNameAsOne() {

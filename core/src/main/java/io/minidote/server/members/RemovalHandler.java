@@ -293,7 +293,9 @@ final class RemovalHandler implements Duty {
             return;
         }
         var mine = membership.hubs();
-        if (peers.isOrWasEdge(envelope.from())) {
+        if (membership.isForgotten(envelope.from())
+                ? peers.isOrWasEdge(envelope.from())
+                : peers.mayBeEdge(envelope.from())) {
             answerEdge(envelope.from(), remaining);
             return;
         }
