@@ -114,7 +114,8 @@ final class Probes {
         }
     }
 
-    /// A write, which is repeated while its node is down or loads.
+    /// A write, which is repeated while its node is down or loads. One that has to wait for its
+    /// clock is also repeated while watches take all places of `limit.waiting-requests`.
     private final class Probe implements Asker {
         final SimulatedNode node;
         final VectorClock lacking;
@@ -148,7 +149,8 @@ final class Probes {
             var view = node.published();
             answer = Optional.of(response);
             weight = view.objects().weight() + view.answers().weight();
-            isDone |= !(response instanceof Response.Loading);
+            var findsNoPlace = !lacking.isEmpty() && response instanceof Response.Busy;
+            isDone |= !(response instanceof Response.Loading || findsNoPlace);
             lost();
         }
 

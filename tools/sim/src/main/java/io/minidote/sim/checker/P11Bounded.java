@@ -25,6 +25,10 @@ final class P11Bounded extends Checker {
     /// waiting, and the node bounds them by `limit.queue-bytes`.
     private final Map<ReplicaId, Integer> writes = new HashMap<>();
 
+    /// Their greatest number in the present hold. A status waits for the log, so it may arrive
+    /// after the answers to the writes that it has counted.
+    private final Map<ReplicaId, Integer> mostHeld = new HashMap<>();
+
     private final Map<ReplicaId, Move> moves = new HashMap<>();
 
     /// Whether a hold lasts in the latest view of each replica, or may have ended with it.
@@ -43,15 +47,11 @@ final class P11Bounded extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Asked(var at, var request) when request.mayBeHeld() ->
-                    writes.merge(at, 1, Integer::sum);
+                    mostHeld.merge(at, writes.merge(at, 1, Integer::sum), Math::max);
             case Event.Answered(var at, var request, _, _) when request.mayBeHeld() ->
                     writes.merge(at, -1, Integer::sum);
             case Event.Stopped(var at) -> writes.remove(at);
-            case Event.Published(var at, var view) ->
-                    holding.put(
-                            at,
-                            !view.move().equals(moves.put(at, view.move()))
-                                    || !view.move().takesWrites());
+            case Event.Published(var at, var view) -> published(at, view.move());
             case Event.Probed probe -> look(probe);
             case Event.MemoryLimited(var at, _) -> memory.remove(at);
             case Event.Measured measured -> look(measured);
@@ -60,6 +60,14 @@ final class P11Bounded extends Checker {
                 within(at, "the log, with what no snapshot has", bytes, most);
             }
             default -> {}
+        }
+    }
+
+    private void published(ReplicaId at, Move move) {
+        var holds = !move.equals(moves.put(at, move)) || !move.takesWrites();
+        holding.put(at, holds);
+        if (!holds) {
+            mostHeld.put(at, writes.getOrDefault(at, 0));
         }
     }
 
@@ -84,7 +92,7 @@ final class P11Bounded extends Checker {
         if (!measured.settings().eviction().isOn()) {
             memory.put(at, measured.settings().memory().max());
         }
-        long held = holding.getOrDefault(at, false) ? writes.getOrDefault(at, 0) : 0;
+        long held = holding.getOrDefault(at, false) ? mostHeld.getOrDefault(at, 0) : 0;
         within(at, "limit.waiting", status.waitingBytes(), limits.waitingBytes());
         within(
                 at,

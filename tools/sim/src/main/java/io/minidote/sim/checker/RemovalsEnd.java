@@ -35,7 +35,8 @@ final class RemovalsEnd extends Checker {
     /// @param excused the members that have joined after the first reports on `of`
     private record Cut(ReplicaId of, long at, Membership known, List<ReplicaId> excused) {}
 
-    /// For each open removal, the visits of the members that remained at its begin.
+    /// For each open removal, the visits of the members that remained at its begin. If all of these
+    /// have gone, the present members take their place.
     private final Map<ReplicaId, Map<ReplicaId, Integer>> visits = new TreeMap<>();
 
     /// The replicas on which each member has reported.
@@ -99,16 +100,13 @@ final class RemovalsEnd extends Checker {
                         .orElseThrow()
                         .membership();
         for (var leaver : membership.leaving().keySet()) {
-            visits.computeIfAbsent(
-                    leaver,
-                    _ -> {
-                        var none = new TreeMap<ReplicaId, Integer>();
-                        membership.remaining().forEach(member -> none.put(member, 0));
-                        return none;
-                    });
+            visits.putIfAbsent(leaver, new TreeMap<>());
         }
         visits.forEach((leaver, counts) -> {
             counts.keySet().retainAll(membership.remaining());
+            if (counts.isEmpty()) {
+                membership.remaining().forEach(member -> counts.put(member, 0));
+            }
             present.forEach(status -> counts.computeIfPresent(status.self(), (_, n) -> n + 1));
             if (counts.values().stream().allMatch(count -> count >= VISITS)) {
                 check(
