@@ -579,6 +579,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return this == other
                 || other instanceof Sequence that
                         && size() == that.size()
+                        && content.isEmpty() == that.content.isEmpty()
                         && runs().equals(that.runs());
     }
 

@@ -160,6 +160,18 @@ class SequenceGrowthTest {
         });
     }
 
+    /// A key makes this comparison after each pop that empties its queue.
+    @Test
+    void anEmptiedQueueDiffersFromNoListAtOnce() {
+        repeat(1_003, () -> a.passes(0, 0));
+        var results = new ArrayList<Boolean>(200);
+
+        var work = allocated(() -> repeat(200, () -> results.add(a.list.equals(Sequence.EMPTY))));
+
+        assertThat(results).containsOnly(false);
+        assertThat(work / 200).isLessThan(500);
+    }
+
     /// Round robin by `RPOPLPUSH` leaves a moved run for each element.
     @Test
     void aPopFromARotatedListReadsFewRuns() {
