@@ -138,6 +138,12 @@
             <dependencies>
                 <dependency>
                     <groupId>io.minidote</groupId>
+                    <artifactId>minidote-crdt</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.minidote</groupId>
                     <artifactId>minidote-node</artifactId>
                     <type>test-jar</type>
                     <scope>test</scope>

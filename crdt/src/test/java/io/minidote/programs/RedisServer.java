@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +37,7 @@ public final class RedisServer implements AutoCloseable {
     }
 
     private RedisServer(List<String> program, Path folder, String... options) throws IOException {
-        port = freePort();
+        port = Ports.free();
         var command = new ArrayList<>(program);
         command.addAll(List.of("--port", Integer.toString(port)));
         command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--appendonly", "no"));
@@ -59,12 +58,6 @@ public final class RedisServer implements AutoCloseable {
             process.inputReader().transferTo(Writer.nullWriter());
         } catch (IOException _) {
             // The server has ended.
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -6,6 +6,7 @@ import io.minidote.api.Minidote;
 import io.minidote.codec.ClockText;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
+import io.minidote.programs.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ class ConsoleLoginTest {
         nodes = Minidote.inMemory(List.of("n1", "n2"), distant);
         first = ProtectedNode.of(nodes.get(0).node());
         second = ProtectedNode.of(nodes.get(1).node());
-        var ports = ConsoleTest.freePorts(3);
+        var ports = Ports.free(3);
         consoles =
                 List.of(
                         "http://N1.localhost:" + ports.get(0),

@@ -15,12 +15,12 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.node.report.ShardReport;
+import io.minidote.programs.Ports;
 import io.minidote.scope.FirstGrants;
 import io.minidote.shard.Shard;
 import io.minidote.shard.Slots;
 import io.minidote.state.StrongRule;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -75,20 +75,6 @@ class ConsoleTest {
                                 NodeInfo.none()));
             }
         }
-    }
-
-    static List<Integer> freePorts(int count) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        var ports = new ArrayList<Integer>();
-        for (var i = 0; i < count; i++) {
-            var socket = new ServerSocket(0);
-            sockets.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (var socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     @AfterAll
@@ -158,7 +144,7 @@ class ConsoleTest {
             implements AutoCloseable {
 
         static Cluster of(List<Minidote> nodes) throws IOException {
-            var ports = freePorts(nodes.size());
+            var ports = Ports.free(nodes.size());
             var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
             var doors = new ArrayList<HttpDoor>();
             for (var i = 0; i < nodes.size(); i++) {
@@ -325,7 +311,7 @@ class ConsoleTest {
                 Configuration.defaults()
                         .with(Setting.SHARD_MAP, all)
                         .with(Setting.TEST_FAULTS, true);
-        var ports = freePorts(2);
+        var ports = Ports.free(2);
         var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
         try (var one = Node.inMemory(sharded.with(Setting.SHARD_NAME, "s1"), new MemoryNetwork());
                 var two =

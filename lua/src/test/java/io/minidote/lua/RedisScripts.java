@@ -1,11 +1,11 @@
 package io.minidote.lua;
 
+import io.minidote.programs.Ports;
 import io.minidote.programs.Program;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,10 +21,7 @@ final class RedisScripts implements AutoCloseable {
 
     RedisScripts(Path folder) throws IOException, InterruptedException {
         Program.REDIS_SERVER.require();
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        var port = Ports.free();
         process =
                 new ProcessBuilder(
                                 "redis-server",

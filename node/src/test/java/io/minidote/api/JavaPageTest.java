@@ -2,7 +2,7 @@ package io.minidote.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.link.Ports;
+import io.minidote.programs.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

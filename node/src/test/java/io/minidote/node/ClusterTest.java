@@ -12,12 +12,10 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.clock.VectorClock;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
+import io.minidote.programs.Ports;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -177,7 +175,7 @@ class ClusterTest extends ClusterScenario {
 
     @Test
     void aCopyOfARunningNodeWritesNothing() throws IOException {
-        var ports = freePorts(3);
+        var ports = Ports.free(3);
         var a = new PeerAddress("a", "127.0.0.1", ports.get(0));
         var b = new PeerAddress("b", "127.0.0.1", ports.get(1));
         var copy = new PeerAddress("a", "127.0.0.1", ports.get(2));
@@ -232,7 +230,7 @@ class ClusterTest extends ClusterScenario {
 
     @Test
     void nodesJoinByAnyAddressAndRememberTheirPeers() throws IOException {
-        var ports = freePorts(3);
+        var ports = Ports.free(3);
         var a = new PeerAddress("a", "127.0.0.1", ports.get(0));
         var b = new PeerAddress("b", "127.0.0.1", ports.get(1));
         var c = new PeerAddress("c", "127.0.0.1", ports.get(2));
@@ -271,7 +269,7 @@ class ClusterTest extends ClusterScenario {
 
     @Test
     void aNodeWithoutPeersShowsWhereItLooks() throws IOException {
-        var ports = freePorts(2);
+        var ports = Ports.free(2);
         var nobody = new Place("127.0.0.1", ports.get(1));
         var alone =
                 listening(new PeerAddress("b", "127.0.0.1", ports.get(0)))
@@ -287,7 +285,7 @@ class ClusterTest extends ClusterScenario {
 
     @Test
     void aRefusedNodeShowsWhereItIsRefused() throws IOException {
-        var ports = freePorts(2);
+        var ports = Ports.free(2);
         var first = new PeerAddress("a", "127.0.0.1", ports.get(0));
         var copy = new PeerAddress("a", "127.0.0.1", ports.get(1));
         try (var _ = Node.open(listening(first));
@@ -318,7 +316,7 @@ class ClusterTest extends ClusterScenario {
 
     @Test
     void threeNodesConvergeOverTcp() throws IOException {
-        var ports = freePorts(3);
+        var ports = Ports.free(3);
         var addresses = new ArrayList<PeerAddress>();
         for (var i = 0; i < 3; i++) {
             addresses.add(new PeerAddress("n" + i, "127.0.0.1", ports.get(i)));
@@ -344,26 +342,6 @@ class ClusterTest extends ClusterScenario {
                                                     .containsExactly("n0", "n1", "n2")));
         } finally {
             opened.forEach(Node::close);
-        }
-    }
-
-    static List<Integer> freePorts(int count) {
-        var sockets = new ArrayList<ServerSocket>();
-        try {
-            for (var i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        } finally {
-            sockets.forEach(socket -> {
-                try {
-                    socket.close();
-                } catch (IOException failed) {
-                    throw new UncheckedIOException(failed);
-                }
-            });
         }
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.link.Certificates;
-import io.minidote.link.Ports;
+import io.minidote.programs.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.minidote.link.LinkContract.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.link.PeerAddress;
-import io.minidote.link.Ports;
+import io.minidote.programs.Ports;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.scope.FirstGrants;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.link.Place;
-import io.minidote.link.Ports;
+import io.minidote.programs.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

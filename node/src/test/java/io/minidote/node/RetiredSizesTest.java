@@ -12,6 +12,7 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.link.PeerAddress;
+import io.minidote.programs.Ports;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
@@ -47,7 +48,7 @@ class RetiredSizesTest {
                 new Nodes(folder, names).with(Setting.LOG_SEGMENT_BYTES, 1L << 20).openAll()) {
             retireSixty(nodes);
         }
-        var ports = ClusterTest.freePorts(2);
+        var ports = Ports.free(2);
         var addresses =
                 List.of(
                         new PeerAddress("a", "127.0.0.1", ports.getFirst()),

@@ -9,15 +9,13 @@ import io.minidote.api.Minidote;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
-import io.minidote.link.Ports;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
+import io.minidote.programs.Ports;
 import io.minidote.spring.Programs.Sites;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -412,13 +410,9 @@ class CacheContractsTest {
     /// The node waits for a peer that has not started.
     @Test
     void aLoadingNodeMissesAndEvictsLater(@TempDir Path folder) throws Exception {
-        String nodes;
-        try (var one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nodes =
-                    "minidote.nodes=kiel@127.0.0.1:%d,oslo@127.0.0.1:%d"
-                            .formatted(one.getLocalPort(), two.getLocalPort());
-        }
+        var nodes =
+                "minidote.nodes=kiel@127.0.0.1:%d,oslo@127.0.0.1:%d"
+                        .formatted(Ports.free(), Ports.free());
         var member =
                 program.withPropertyValues(
                         nodes,

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.Minidote;
-import io.minidote.link.Ports;
+import io.minidote.programs.Ports;
 import io.minidote.storage.FileDisk;
 import io.minidote.storage.side.TimeFloorFile;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.Minidote;
 import io.minidote.base.Bytes;
-import io.minidote.link.Ports;
 import io.minidote.near.NearRole;
+import io.minidote.programs.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,13 +3,11 @@ package io.minidote.programs.systems;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.programs.Ports;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +48,7 @@ class MembersTest {
     }
 
     private static void incrementsAreVisibleEverywhere(Opening opening) throws Exception {
-        var ports = freePorts();
+        var ports = Ports.free(MEMBERS);
         var members = new ArrayList<ReplicatedCounters>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             // Each waits for the others.
@@ -87,19 +85,5 @@ class MembersTest {
                 new BufferedReader(new StringReader(line)),
                 new PrintStream(answers, true, StandardCharsets.UTF_8));
         return answers.toString(StandardCharsets.UTF_8).strip();
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        try {
-            for (var i = 0; i < MEMBERS; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (var socket : sockets) {
-                socket.close();
-            }
-        }
     }
 }
