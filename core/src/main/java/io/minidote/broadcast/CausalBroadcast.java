@@ -29,6 +29,9 @@ import java.util.function.Predicate;
 /// together hold at most `limit` bytes. Transactions beyond that are dropped and requested again.
 /// That can't block delivery, because a deliverable transaction never waits.
 ///
+/// A queue leaves a quarter of the room that it finds. Otherwise the backlog of one origin would
+/// take all of it, and each dependency between two others would cost a further request.
+///
 /// Follows the causal broadcast of Birman, Schiper and Stephenson (1991), with transactions that
 /// take several dots in place of single messages.
 public final class CausalBroadcast<P> {
@@ -96,6 +99,32 @@ public final class CausalBroadcast<P> {
         }
     }
 
+    /// The waiting transactions of one origin, in its order.
+    private final class Queue {
+        private final Deque<Delivery<P>> deliveries = new ArrayDeque<>();
+        private long bytes;
+
+        Tagged<P> first() {
+            return deliveries.getFirst().tagged();
+        }
+
+        void add(Delivery<P> delivery) {
+            deliveries.add(delivery);
+            count(delivery.frame().weight());
+        }
+
+        Delivery<P> remove() {
+            var first = deliveries.remove();
+            count(-first.frame().weight());
+            return first;
+        }
+
+        private void count(long more) {
+            bytes += more;
+            waitingBytes += more;
+        }
+    }
+
     private final Reader<P> reader;
     private final History<P> history;
     private final long limit;
@@ -109,7 +138,7 @@ public final class CausalBroadcast<P> {
     private final Map<ReplicaId, Head> tails = new HashMap<>(); // never iterated
 
     /// The waiting transactions by origin; no queue is empty.
-    private final Map<ReplicaId, Deque<Delivery<P>>> queues = new TreeMap<>();
+    private final Map<ReplicaId, Queue> queues = new TreeMap<>();
 
     /// The origins whose first waiting transaction lacks events: by the replica of these events,
     /// and the counter that it needs.
@@ -226,11 +255,13 @@ public final class CausalBroadcast<P> {
 
     /// The waiting transactions of `origin`, in its order.
     public List<Tagged<P>> waitingOf(ReplicaId origin) {
-        return waits(origin) ? queue(origin).stream().map(Delivery::tagged).toList() : List.of();
+        return waits(origin)
+                ? queue(origin).deliveries.stream().map(Delivery::tagged).toList()
+                : List.of();
     }
 
     public int waiting() {
-        return queues.values().stream().mapToInt(Deque::size).sum();
+        return queues.values().stream().mapToInt(queue -> queue.deliveries.size()).sum();
     }
 
     /// The reason why the latest malformed frame was refused.
@@ -286,12 +317,11 @@ public final class CausalBroadcast<P> {
     }
 
     private void dropCovered(ReplicaId origin, Head head) {
-        var queue = queues.getOrDefault(origin, new ArrayDeque<>());
-        while (!queue.isEmpty()
-                && queue.getFirst().tagged().first().counter() != head.counter() + 1) {
-            waitingBytes -= queue.remove().frame().weight();
+        var queue = queues.getOrDefault(origin, new Queue());
+        while (queue.bytes > 0 && queue.first().first().counter() != head.counter() + 1) {
+            var _ = queue.remove();
         }
-        if (queue.isEmpty()) {
+        if (queue.bytes == 0) {
             queues.remove(origin);
             tails.put(origin, head);
         }
@@ -362,7 +392,7 @@ public final class CausalBroadcast<P> {
         var needed = 0L;
         for (var queue : queues.entrySet()) {
             if (others.test(queue.getKey())) {
-                var after = queue.getValue().getLast().tagged().after();
+                var after = queue.getValue().deliveries.getLast().tagged().after();
                 needed = Math.max(needed, after.get(origin));
             }
         }
@@ -373,7 +403,7 @@ public final class CausalBroadcast<P> {
     public void drop(ReplicaId origin) {
         var queue = queues.remove(origin);
         if (queue != null) {
-            queue.forEach(waiting -> waitingBytes -= waiting.frame().weight());
+            waitingBytes -= queue.bytes;
             lacking.values().forEach(of -> of.values().forEach(waiting -> waiting.remove(origin)));
             ready.remove(origin);
             tails.put(origin, head(origin));
@@ -407,15 +437,14 @@ public final class CausalBroadcast<P> {
             }
             return Receipt.DELIVERED;
         }
-        var bytes = delivery.frame().weight();
-        if (waitingBytes + bytes > Math.min(limit, mayWait)) {
+        var queued = waits(origin) ? queue(origin).bytes : 0;
+        var free = Math.min(limit, mayWait) - waitingBytes;
+        if (delivery.frame().weight() > free || queued > 3 * free) {
             return Receipt.NO_ROOM;
         }
-        waitingBytes += bytes;
         takeIn(tagged, delivery.head());
-        var queue = queues.computeIfAbsent(origin, _ -> new ArrayDeque<>());
-        queue.add(delivery);
-        if (queue.size() == 1) {
+        queues.computeIfAbsent(origin, _ -> new Queue()).add(delivery);
+        if (queued == 0) {
             index(origin, tagged.after());
         }
         return Receipt.WAITING;
@@ -432,7 +461,7 @@ public final class CausalBroadcast<P> {
         while (!ready.isEmpty() && hasTime.getAsBoolean()) {
             var origin = ready.remove();
             var queue = queue(origin);
-            var first = queue.getFirst().tagged();
+            var first = queue.first();
             if (!passes.test(first) || !hasSeenStable(first) || !history.hasPastOf(first)) {
                 drop(origin);
                 continue;
@@ -444,8 +473,7 @@ public final class CausalBroadcast<P> {
                     "%s is ready, but only %s was delivered",
                     next.tagged(),
                     delivered);
-            waitingBytes -= next.frame().weight();
-            if (queue.isEmpty()) {
+            if (queue.bytes == 0) {
                 queues.remove(origin);
             }
             advance(next.tagged(), next.head());
@@ -465,7 +493,7 @@ public final class CausalBroadcast<P> {
         }
     }
 
-    private Deque<Delivery<P>> queue(ReplicaId origin) {
+    private Queue queue(ReplicaId origin) {
         return Objects.requireNonNull(queues.get(origin), "none of its transactions waits");
     }
 
@@ -477,7 +505,7 @@ public final class CausalBroadcast<P> {
     /// The first waiting transaction of `origin` has received what it lacked. It is ready, or lacks
     /// something else.
     private void wake(ReplicaId origin) {
-        var after = queue(origin).getFirst().tagged().after();
+        var after = queue(origin).first().after();
         if (delivered.covers(after)) {
             ready.add(origin);
         } else {
@@ -509,7 +537,7 @@ public final class CausalBroadcast<P> {
             if (waits(origin)) {
                 Invariant.check(
                         indexed.contains(origin), "no delivery would wake the queue of %s", origin);
-                for (var each : queue(origin)) {
+                for (var each : queue(origin).deliveries) {
                     Invariant.check(
                             each.frame().first().counter() == last + 1,
                             "%s waits behind %s",

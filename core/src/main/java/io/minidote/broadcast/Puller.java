@@ -36,6 +36,9 @@ public final class Puller {
         /// Whether the latest request went to a neighbour.
         boolean askedNeighbour;
 
+        /// Whether the next request is due when none of them waits; see [#dropped].
+        boolean wasDropped;
+
         Lack(Instant since, int attempts) {
             this.since = since;
             this.attempts = attempts;
@@ -116,6 +119,16 @@ public final class Puller {
         } else if (fresh) {
             expect(from, origin);
         }
+    }
+
+    /// A transaction has found no room to wait. If earlier ones wait, it is requested as soon as
+    /// they are delivered. Otherwise the next copy would probably find no room either.
+    public void dropped(ReplicaId origin) {
+        lackOf(origin).wasDropped |= waits.test(origin);
+    }
+
+    private Lack lackOf(ReplicaId origin) {
+        return lacks.computeIfAbsent(origin, _ -> new Lack(now, begun++));
     }
 
     /// A peer has answered a pull without anything new.
@@ -202,10 +215,13 @@ public final class Puller {
         var lacking = taken.lacking(known());
         lacks.keySet().removeIf(origin -> lacking.get(origin) == 0);
         for (var origin : lacking.replicas()) {
-            var lack = lacks.computeIfAbsent(origin, _ -> new Lack(now, begun++));
-            if (origin.equals(self) || pulling.containsKey(origin) || comesByItself(origin, lack)) {
+            var lack = lackOf(origin);
+            var isDue = lack.wasDropped && !waits.test(origin);
+            if (origin.equals(self)
+                    || !isDue && (pulling.containsKey(origin) || comesByItself(origin, lack))) {
                 continue;
             }
+            lack.wasDropped = false;
             var having =
                     peers.values().stream()
                             .filter(peer -> has(peer.id, origin, taken))

@@ -166,7 +166,7 @@ class BriefFramesTest {
             add(cluster, i % 2 == 0 ? "a" : "c", "x".repeat(1_000_000));
             cluster.deliverAll();
         }
-        assertThat(f.replica.waitingMemory() / 1_000_000).isEqualTo(isShort ? 25 : 28);
+        assertThat(f.replica.waitingMemory() / 1_000_000).isEqualTo(isShort ? 22 : 28);
 
         cluster.cut.clear();
         cluster.settle();

@@ -394,7 +394,8 @@ public final class RemoteApplier {
                 peerReports.countReceived(bytes);
                 exchange.feeds().taken(frame);
             }
-            case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}
+            case DUPLICATE, REFUSED, GAP -> {}
+            case NO_ROOM -> exchange.feeds().puller().dropped(frame.first().replica());
             case UNSEEN_STABLE -> histories.unseen(from, frame);
             case OTHER_PAST -> refuseOtherPast(from, frame.first());
             case MALFORMED -> {
