@@ -163,8 +163,8 @@ public final class CommandDispatcher {
         }
         var rejected = admission.rejection(command, request).or(() -> moves.refusal(command));
         if (rejected.isPresent()) {
-            // A host may have become read-only since the session was asked.
-            if (rejected.get().equals(Errors.READ_ONLY) && diverts(route, request)) {
+            // A host may have ceased to serve or to take writes since the session was asked.
+            if (moves.mayTravel() && diverts(route, request)) {
                 return;
             }
             door.commandStats().rejected(command);

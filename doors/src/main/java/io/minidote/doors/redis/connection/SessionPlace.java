@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 /// Runs on the connection's event loop.
 final class SessionPlace {
 
-    /// The time for a primary that has become read-only to hand over. Its guests wait meanwhile. An
-    /// election that stands still for longer ends its claim anyway.
+    /// The time for a primary that has become read-only, or has ceased to serve, to hand over. Its
+    /// guests wait meanwhile. An election that stands still for longer ends its claim anyway.
     private static final Duration HAND_OVER = Duration.ofNanos(Election.LEASE);
 
     private static final NearRole TAKES_SESSIONS = NearRole.of(Kind.GATHERING);
@@ -24,8 +24,8 @@ final class SessionPlace {
     private final SessionParts parts;
     private final boolean isHosted;
 
-    private boolean hasSeenReadOnly;
-    private long sawReadOnlyAt;
+    private boolean hasSeenRefusal;
+    private long sawRefusalAt;
 
     SessionPlace(Client client, SessionParts parts, boolean isHosted) {
         this.client = client;
@@ -40,12 +40,14 @@ final class SessionPlace {
     }
 
     private boolean awaitsSuccessor() {
-        var isReadOnly = client.door().replica().isReadOnly();
-        if (isReadOnly && !hasSeenReadOnly) {
-            sawReadOnlyAt = System.nanoTime();
+        var replica = client.door().replica();
+        var refuses =
+                replica.isReadOnly() || replica.serving() instanceof ReplicaAccess.Serving.NotYet;
+        if (refuses && !hasSeenRefusal) {
+            sawRefusalAt = System.nanoTime();
         }
-        hasSeenReadOnly = isReadOnly;
-        return isReadOnly && System.nanoTime() - sawReadOnlyAt < HAND_OVER.toNanos();
+        hasSeenRefusal = refuses;
+        return refuses && System.nanoTime() - sawRefusalAt < HAND_OVER.toNanos();
     }
 
     /// Whether this node runs all commands of the session.
