@@ -419,6 +419,17 @@ class FailoverTest extends RemovalScenario {
     }
 
     @Test
+    void aDrainStillWarnsIfItsReplicaCeasesToTakeRequests() {
+        loseUpdatesFor("c");
+        a.update(increment(1));
+        a.step(new Input.Drain(new Asked("drain"), cluster.now.plusSeconds(1)));
+        a.step(new Input.Expelled(true));
+        pass(1_000);
+        assertThat(a.answer("drain")).isEqualTo(new Response.Acknowledged(1));
+        assertThat(a.wanted).contains(new Action.DrainExpired("c lacks 1 updates"));
+    }
+
+    @Test
     void aDrainDoesNotWaitForAMemberThatNoneReaches() {
         disconnect(cluster, "a", "b");
         disconnect(cluster, "c", "b");

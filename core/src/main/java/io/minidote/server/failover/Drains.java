@@ -29,13 +29,17 @@ final class Drains {
         final BooleanSupplier haveRun;
         final IntConsumer then;
 
+        /// Whether clients can have seen the view. That stays so if the replica ends meanwhile.
+        final boolean hadClients;
+
         /// The events that were delivered when the accepted requests had run.
         @Nullable VectorClock needed;
 
-        Draining(Instant deadline, BooleanSupplier haveRun, IntConsumer then) {
+        Draining(Instant deadline, BooleanSupplier haveRun, IntConsumer then, boolean hadClients) {
             this.deadline = deadline;
             this.haveRun = haveRun;
             this.then = then;
+            this.hadClients = hadClients;
         }
     }
 
@@ -78,7 +82,9 @@ final class Drains {
     /// @param haveRun whether the accepted requests have run
     /// @param then gets the number of members that have confirmed
     void add(Instant deadline, BooleanSupplier haveRun, IntConsumer then) {
-        var drain = new Draining(deadline, haveRun, then);
+        var drain =
+                new Draining(
+                        deadline, haveRun, then, life.may(Work.TAKE_REQUESTS) || life.isPaused());
         open.add(drain);
         var _ = needed(drain);
     }
@@ -96,8 +102,7 @@ final class Drains {
 
     /// @return whether the drain is over
     private boolean answer(Draining drain) {
-        var hadClients = life.may(Work.TAKE_REQUESTS) || life.isPaused();
-        if (!hadClients || availability.others().isEmpty()) {
+        if (!drain.hadClients || availability.others().isEmpty()) {
             drain.then.accept(0);
             return true;
         }
