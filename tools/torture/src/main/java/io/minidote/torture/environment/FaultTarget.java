@@ -24,7 +24,7 @@ public record FaultTarget(
     private static final Duration VACATING = Duration.ofSeconds(15);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
-    private static final Duration JOINING = Duration.ofSeconds(20);
+    private static final Duration JOINING = Duration.ofSeconds(60);
     private static final Duration FORGETTING = Duration.ofSeconds(20);
     private static final Duration ASKING = Duration.ofSeconds(5);
     private static final Duration LEAVING = Duration.ofSeconds(15);
