@@ -3,6 +3,7 @@ package io.minidote.broadcast;
 import static java.util.Objects.requireNonNullElse;
 
 import io.minidote.base.Durations;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Instant;
@@ -36,8 +37,9 @@ public final class Puller {
         /// Whether the latest request went to a neighbour.
         boolean askedNeighbour;
 
-        /// Whether the next request is due when none of them waits; see [#dropped].
-        boolean wasDropped;
+        /// The first counter of the one that was [dropped][#dropped] since the latest request, or
+        /// 0.
+        long dropped;
 
         Lack(Instant since, int attempts) {
             this.since = since;
@@ -123,8 +125,10 @@ public final class Puller {
 
     /// A transaction has found no room to wait. If earlier ones wait, it is requested as soon as
     /// they are delivered. Otherwise the next copy would probably find no room either.
-    public void dropped(ReplicaId origin) {
-        lackOf(origin).wasDropped |= waits.test(origin);
+    public void dropped(Dot first) {
+        if (waits.test(first.replica())) {
+            lackOf(first.replica()).dropped = first.counter();
+        }
     }
 
     private Lack lackOf(ReplicaId origin) {
@@ -216,12 +220,12 @@ public final class Puller {
         lacks.keySet().removeIf(origin -> lacking.get(origin) == 0);
         for (var origin : lacking.replicas()) {
             var lack = lackOf(origin);
-            var isDue = lack.wasDropped && !waits.test(origin);
+            var isDue = lack.dropped == taken.get(origin) + 1 && !waits.test(origin);
             if (origin.equals(self)
                     || !isDue && (pulling.containsKey(origin) || comesByItself(origin, lack))) {
                 continue;
             }
-            lack.wasDropped = false;
+            lack.dropped = 0;
             var having =
                     peers.values().stream()
                             .filter(peer -> has(peer.id, origin, taken))

@@ -395,7 +395,7 @@ public final class RemoteApplier {
                 exchange.feeds().taken(frame);
             }
             case DUPLICATE, REFUSED, GAP -> {}
-            case NO_ROOM -> exchange.feeds().puller().dropped(frame.first().replica());
+            case NO_ROOM -> exchange.feeds().puller().dropped(frame.first());
             case UNSEEN_STABLE -> histories.unseen(from, frame);
             case OTHER_PAST -> refuseOtherPast(from, frame.first());
             case MALFORMED -> {
