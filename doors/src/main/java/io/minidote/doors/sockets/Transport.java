@@ -48,6 +48,12 @@ public enum Transport {
     /// A connection closes after this number of unanswered probes, which take as long again.
     private static final int PROBES = 3;
 
+    // With a multishot poll, Netty misses a reset that arrives together with data. The connection
+    // would stay open, and a blocked command would take an element for it.
+    static {
+        System.setProperty("io.netty.iouring.pollAddMultishotEnabled", "false");
+    }
+
     /// The one that the system property names, or else the fastest that this machine allows.
     public static Transport best() {
         var name = System.getProperty(PROPERTY, "").strip();
@@ -87,7 +93,8 @@ public enum Transport {
 
     boolean isAvailable() {
         return switch (this) {
-            case IO_URING -> IoUring.isAvailable();
+            // A program that embeds a node may have used Netty before the property was set.
+            case IO_URING -> IoUring.isAvailable() && !IoUring.isPollAddMultishotEnabled();
             case EPOLL -> Epoll.isAvailable();
             case NIO -> true;
         };

@@ -97,6 +97,24 @@ class ClientsThatLeaveTest extends OneDoor {
         }
     }
 
+    /// The request and the reset often arrive before one read.
+    @Test
+    void aClientThatResetsRightAfterABlockingRequestTakesNoElement() throws Exception {
+        try (var door = open(Replicas.running("a").node("a"));
+                var other = client(door)) {
+            for (var i = 0; i < 100; i++) {
+                try (var resets = client(door)) {
+                    assertThat(resets.ask("PING")).isEqualTo("+PONG");
+                    resets.resetOnClose();
+                    resets.say("BLPOP", "jobs", "0");
+                }
+            }
+            awaitClients(other, 1, 0);
+            assertThat(other.ask("RPUSH", "jobs", "first")).isEqualTo(":1");
+            assertThat(other.ask("LLEN", "jobs")).isEqualTo(":1");
+        }
+    }
+
     @Test
     void quitAnswersWhatCameBeforeAndNothingElse() throws Exception {
         var node = Replicas.running("a").node("a");
