@@ -4,11 +4,14 @@ import static io.minidote.cli.NearHubs.FOLLOWER;
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.local.NodePlace;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -220,7 +223,53 @@ abstract class NearRelays extends NearClients {
         other.expect("[message, __redis__:invalidate, [a]]");
     }
 
+    @Test
+    void theReceiverOfInvalidationsMayAskAboutItsNode() throws IOException {
+        other.ask("HELLO 3");
+        other.check("GET b", "nil");
+        var id = other.ask("CLIENT ID").substring(1);
+        one.check("CLIENT TRACKING ON REDIRECT %s; GET a".formatted(id), "+OK; nil");
+        other.ask("INFO server");
+
+        direct.check("SET a 1", "+OK");
+        other.expect(">[invalidate, [a]]");
+    }
+
+    @Test
+    void aReaderWhoseInvalidationsGoToAnotherConnectionStaysAtItsNode() throws IOException {
+        var receiver = hubs.client(FOLLOWER);
+        var id = receiver.ask("CLIENT ID").substring(1);
+        receiver.check(
+                "READONLY; SUBSCRIBE __redis__:invalidate",
+                "+OK; [subscribe, __redis__:invalidate, :1]");
+        one.check("READONLY; CLIENT TRACKING ON REDIRECT %s; GET a".formatted(id), "+OK; +OK; nil");
+        assertThat(one.ask("SET b 1")).startsWith("-READONLY ");
+
+        direct.check("SET a 1; GET b", "+OK; nil");
+        receiver.expect("[message, __redis__:invalidate, [a]]");
+    }
+
+    @Test
+    void connectionsThatAreResetAtOnceLeaveNoTunnel() throws IOException {
+        var before = hubs.status(FOLLOWER).tunnels();
+        for (var i = 0; i < 200; i++) {
+            try (var resets = new Socket(NodePlace.HOST, hubs.port(FOLLOWER))) {
+                resets.setSoLinger(true, 0);
+                resets.getOutputStream().write("GET a\r\n".getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        hubs.client(FOLLOWER).check("READONLY; GET a", "+OK; nil");
+        eventually(() -> assertThat(hubs.status(FOLLOWER).tunnels()).isLessThanOrEqualTo(before));
+    }
+
     // --- other clients
+
+    @Test
+    void theLogOfDenialsHasTheFailedLoginsOfAllNodes() throws IOException {
+        assertThat(one.ask("AUTH mallory wrong")).startsWith("-WRONGPASS");
+        eventually(() ->
+                assertThat(other.ask("ACL LOG 1")).contains("mallory", "addr=" + one.address()));
+    }
 
     @Test
     void listsAndLogsShowTheAddressOfTheClient() throws IOException {

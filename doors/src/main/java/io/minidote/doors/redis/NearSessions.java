@@ -169,6 +169,11 @@ record NearSessions(
     }
 
     @Override
+    public void failedLogin(String user, String client) {
+        door.users().denials().addFailedLogin(user, client);
+    }
+
+    @Override
     public Optional<VectorClock> primaryClock() {
         return door.near().role(System.nanoTime()).runsCommands()
                 ? Optional.of(door.replica().view().clock())

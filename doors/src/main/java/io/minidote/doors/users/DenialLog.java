@@ -85,6 +85,10 @@ public final class DenialLog {
         }
     }
 
+    public void addFailedLogin(String user, String client) {
+        add("auth", "toplevel", "AUTH", user, client);
+    }
+
     private static String shortened(String name) {
         return name.length() <= LONGEST_NAME ? name : Excerpt.of(name);
     }

@@ -241,13 +241,10 @@ public final class Authentication {
     }
 
     private Answer refuse(Bytes name) {
-        users().denials()
-                .add(
-                        "auth",
-                        "toplevel",
-                        "AUTH",
-                        Errors.shortened(name),
-                        client.connected().describe());
+        var user = Errors.shortened(name);
+        var description = client.connected().describe();
+        users().denials().addFailedLogin(user, description);
+        client.door().groupNotices().reportFailedLogin(user, description);
         return Errors.WRONG_PASSWORD;
     }
 

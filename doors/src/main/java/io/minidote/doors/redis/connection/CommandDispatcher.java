@@ -161,7 +161,12 @@ public final class CommandDispatcher {
         if (moves.mayTravel() && diverts(route, request)) {
             return;
         }
-        var rejected = admission.rejection(command, request).or(() -> moves.refusal(command));
+        var rejected =
+                admission
+                        .rejection(command, request)
+                        .or(() ->
+                                moves.refusal(
+                                        command, () -> admission.changesData(command, request)));
         if (rejected.isPresent()) {
             // A host may have ceased to serve or to take writes since the session was asked.
             if (moves.mayTravel() && diverts(route, request)) {

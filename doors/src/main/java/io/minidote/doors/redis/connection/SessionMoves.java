@@ -38,6 +38,11 @@ public final class SessionMoves {
     /// A waiting session looks again after this time, even if its node has reported no change.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
+    private static final Answer SHARES_INVALIDATIONS =
+            new Answer.Failure(
+                    "READONLY this connection reads at a follower, and redirects its invalidations;"
+                            + " use another connection for writes");
+
     private enum Stage {
         HERE,
 
@@ -147,7 +152,8 @@ public final class SessionMoves {
             divertAtHost(role, route.command());
         } else if (stage == Stage.HERE
                 && !place.runsAll(role)
-                && place.needsPrimary(route.command(), writes)) {
+                && place.needsPrimary(route.command(), writes)
+                && !place.sharesInvalidations()) {
             client.clientInfo().readsAtHome = false;
             stage = role.kind() == Kind.FOLLOWER ? Stage.LEAVING : Stage.WAITING;
         }
@@ -163,15 +169,20 @@ public final class SessionMoves {
         }
     }
 
-    /// The error for a command that needs the home while the session can't return there.
-    Optional<Answer> refusal(Command command) {
-        return host != null && !parts.canMove() && place.needsHome(command)
-                ? Optional.of(
-                        Answer.error(
-                                ("ERR '%s' is about the node of this connection, but its interactive"
-                                                + " transaction runs at the primary; end the"
-                                                + " transaction first, or use another connection")
-                                        .formatted(command.name())))
+    /// The error for a command that needs another node, while the session can't move there.
+    Optional<Answer> refusal(Command command, BooleanSupplier writes) {
+        if (host != null && !parts.canMove() && place.needsHome(command)) {
+            return Optional.of(
+                    Answer.error(
+                            ("ERR '%s' is about the node of this connection, but its interactive"
+                                            + " transaction runs at the primary; end the"
+                                            + " transaction first, or use another connection")
+                                    .formatted(command.name())));
+        }
+        return place.sharesInvalidations()
+                        && !place.runsAll(place.role())
+                        && place.needsPrimary(command, writes)
+                ? Optional.of(SHARES_INVALIDATIONS)
                 : Optional.empty();
     }
 

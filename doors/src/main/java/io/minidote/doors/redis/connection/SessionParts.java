@@ -38,12 +38,19 @@ public record SessionParts(
 
     /// Whether a move would cost the client something.
     boolean isTied() {
-        return listens() || objectWatch.isOpen() || client.clientInfo().watching > 0 || !canMove();
+        var info = client.clientInfo();
+        return listens()
+                || objectWatch.isOpen()
+                || info.watching > 0
+                || info.getsInvalidations
+                || !canMove();
     }
 
-    /// An interactive transaction has a view of its node.
+    /// An interactive transaction has a view of its node. A connection has no address if it was
+    /// reset before its first use.
     boolean canMove() {
-        return transaction.interactive().isEmpty();
+        return transaction.interactive().isEmpty()
+                && client.connected().channel().remoteAddress() != null;
     }
 
     /// Returns the state, and leaves that of a connection without subscriptions and transactions.

@@ -106,6 +106,12 @@ final class SessionPlace {
                         && !(command.action() instanceof Command.Action.Talk && parts.isTied());
     }
 
+    /// Whether the session reads at its home, and its invalidations go to another connection there.
+    /// That may serve further readers, so neither can move.
+    boolean sharesInvalidations() {
+        return runsReads() && parts.tracking().target() > 0;
+    }
+
     /// @param writes whether the request changes data
     boolean needsPrimary(Command command, BooleanSupplier writes) {
         if (command.has(Trait.OF_NODE)

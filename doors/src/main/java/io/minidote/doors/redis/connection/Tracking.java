@@ -300,6 +300,9 @@ public final class Tracking implements Invalidations.Cache {
     private void applyChange() {
         var invalidations = client.door().invalidations();
         if (isOn()) {
+            choice.mode()
+                    .flatMap(TrackingChoice.Mode::target)
+                    .ifPresent(to -> to.clientInfo().getsInvalidations = true);
             invalidations.enter(id, this);
         } else {
             invalidations.leave(id);

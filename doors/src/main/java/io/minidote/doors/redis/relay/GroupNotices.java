@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// The notices of a primary to the other members of its group: the values of CONFIG SET, the
-/// scripts of EVAL, and the filters of CLIENT KILL. They are in no log, so replication omits them.
-/// For any thread.
+/// The notices between a primary and the other members of its group: the values of CONFIG SET, the
+/// scripts of EVAL, the filters of CLIENT KILL, and failed logins. They are in no log, so
+/// replication omits them. For any thread.
 public final class GroupNotices {
 
     /// The end of a tunnel that carries one value. The receiver closes it.
@@ -67,6 +67,18 @@ public final class GroupNotices {
             for (var member : group.members()) {
                 var _ = deliver(member, RelaySignal.KILL, filters);
             }
+        }
+    }
+
+    /// A follower checks its logins itself, but the primary answers ACL LOG.
+    public void reportFailedLogin(String user, String client) {
+        var role = group.role(System.nanoTime());
+        if (role.kind() == NearRole.Kind.FOLLOWER) {
+            var _ =
+                    deliver(
+                            role.route(),
+                            RelaySignal.FAILED_LOGIN,
+                            List.of(Bytes.of(user), Bytes.of(client)));
         }
     }
 

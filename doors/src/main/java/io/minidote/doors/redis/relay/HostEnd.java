@@ -28,6 +28,9 @@ public final class HostEnd extends TunnelEnd {
         /// Takes the filters of CLIENT KILL.
         void kill(List<Bytes> filters);
 
+        /// Takes a user's name, and a line of CLIENT LIST.
+        void failedLogin(String user, String client);
+
         /// Covers all acknowledged writes of the group; empty unless this node is the primary.
         Optional<VectorClock> primaryClock();
     }
@@ -57,6 +60,11 @@ public final class HostEnd extends TunnelEnd {
             }
             case KILL -> {
                 host.kill(decode(value, MovingSession::readWords));
+                tunnel.close();
+            }
+            case FAILED_LOGIN -> {
+                var words = decode(value, MovingSession::readWords);
+                host.failedLogin(words.get(0).text(), words.get(1).text());
                 tunnel.close();
             }
             case SCRIPTS -> {

@@ -42,7 +42,10 @@ enum RelaySignal {
     KILL,
 
     /// Asks a primary for its clock. In the answer, the parts are that clock.
-    CLOCK;
+    CLOCK,
+
+    /// For a primary: the parts are the user and the client of a failed login at a follower.
+    FAILED_LOGIN;
 
     /// By the kinds of their pieces, from 1.
     private static final List<RelaySignal> ALL =
@@ -58,7 +61,8 @@ enum RelaySignal {
                     SETTINGS,
                     SCRIPTS,
                     KILL,
-                    CLOCK);
+                    CLOCK,
+                    FAILED_LOGIN);
 
     /// @throws IndexOutOfBoundsException for an unknown kind
     static RelaySignal of(int kind) {

@@ -63,6 +63,9 @@ public final class ClientInfo {
     /// READONLY: its session moves only for a write.
     public volatile boolean readsAtHome;
 
+    /// Whether another connection has ever redirected its invalidations to this one.
+    public volatile boolean getsInvalidations;
+
     /// Whether another node has the client's socket.
     public volatile boolean isHosted;
 
