@@ -4,8 +4,8 @@ import static io.minidote.cli.NearHubs.FOLLOWER;
 import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.local.NodePlace;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -253,7 +253,7 @@ abstract class NearRelays extends NearClients {
     void connectionsThatAreResetAtOnceLeaveNoTunnel() throws IOException {
         var before = hubs.status(FOLLOWER).tunnels();
         for (var i = 0; i < 200; i++) {
-            try (var resets = new Socket(NodePlace.HOST, hubs.port(FOLLOWER))) {
+            try (var resets = new Socket(InetAddress.getLoopbackAddress(), hubs.port(FOLLOWER))) {
                 resets.setSoLinger(true, 0);
                 resets.getOutputStream().write("GET a\r\n".getBytes(StandardCharsets.UTF_8));
             }
