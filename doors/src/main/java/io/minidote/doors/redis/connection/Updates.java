@@ -301,7 +301,9 @@ public final class Updates {
     }
 
     private void block(CommandCall call, Intent intent, Optional<StoredReply> kept) {
-        if (call.isWrite() && client.door().replica().isReadOnly()) {
+        // A relayed command continues at the next primary.
+        var isHosted = client.clientInfo().isHosted;
+        if (call.isWrite() && !isHosted && client.door().replica().isReadOnly()) {
             replyQueue.reply(Errors.READ_ONLY);
             return;
         }
@@ -315,7 +317,8 @@ public final class Updates {
                     if (response instanceof Response.Stopped) {
                         return client.endWithoutReply();
                     }
-                    if (answer == Answer.NO_ARRAY && isWithdrawn) {
+                    if (answer == Answer.NO_ARRAY && isWithdrawn
+                            || isHosted && answer.equals(Errors.READ_ONLY)) {
                         incoming.putBack(
                                 call.continued(Duration.ofNanos(System.nanoTime() - began), kept));
                         client.replyMode().again();
