@@ -13,6 +13,9 @@ import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,7 +31,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// The histories of all objects of a run. Its methods throw a [Mismatch].
 ///
@@ -302,7 +304,7 @@ public final class Model {
     }
 
     private int compare(ReplicaId at, View view, BitSet covered, Collection<Place> some) {
-        removals.judgeView(at, covered);
+        removals.judgeView(at, view.time().millis(), covered);
         var scope = HeldScope.of(view.objects().get(HeldScope.KEY));
         var comparison =
                 new Comparison(at, view, new Reader(covered, view.time().millis()), removals);

@@ -12,6 +12,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.state.StrongFact;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -57,6 +58,9 @@ public final class Removals {
 
     /// The same for the reports of contacts, which only the rule for silent members uses.
     private final Map<ReplicaId, HybridTime> contacted = new TreeMap<>();
+
+    /// The commits in the views of each replica, by the times of these views.
+    private final Map<ReplicaId, TreeMap<Long, BitSet>> shown = new TreeMap<>();
 
     /// The replicas that may break that promise: their time may have gone back since.
     private final Set<ReplicaId> setBack = new HashSet<>();
@@ -242,7 +246,10 @@ public final class Removals {
         var known = commit.before();
         known.and(commits.everHeld(member));
         var reader = new Reader(known, Reader.BEFORE_ALL);
-        var end = Math.max(removal.end, reader.end(removal.place));
+        var end =
+                hadInTime(removal, member)
+                        ? Math.max(removal.end, reader.end(removal.place))
+                        : removal.end;
         var reported =
                 told.getOrDefault(member, HybridTime.ZERO)
                         .max(contacted.getOrDefault(member, HybridTime.ZERO));
@@ -257,6 +264,18 @@ public final class Removals {
                     new Reader(commit.before(), Reader.BEFORE_ALL)
                             .describe(removal.place, Expiry.TYPE));
         }
+    }
+
+    /// False for a member that got the content only after the end of its life. It may have got it
+    /// before that life, but no extension of its clients is in time.
+    private boolean hadInTime(Collected removal, ReplicaId member) {
+        var early = new BitSet();
+        shown.getOrDefault(member, new TreeMap<>())
+                .headMap(removal.end)
+                .values()
+                .forEach(early::or);
+        early.and(removal.commit.before());
+        return new Reader(early, Reader.BEFORE_ALL).hasContent(removal.place, Expected::mustExist);
     }
 
     /// A restored disk may join with content whose life has ended. The removal could as well have
@@ -303,7 +322,8 @@ public final class Removals {
     }
 
     /// No other member may show such a removal. A replica without data has no content to lose.
-    void judgeView(ReplicaId at, BitSet covered) {
+    void judgeView(ReplicaId at, long millis, BitSet covered) {
+        shown.computeIfAbsent(at, _ -> new TreeMap<>()).put(millis, covered);
         for (var each : unconfirmed) {
             var commit = each.commit;
             if (covered.get(commit.number) && each.holders.contains(at)) {
