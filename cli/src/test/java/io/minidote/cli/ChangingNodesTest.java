@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -217,10 +218,24 @@ class ChangingNodesTest {
         }
     }
 
+    /// Sends a Redis command to the HTTP port of n1.
+    private CompletableFuture<HttpResponse<String>> command(HttpClient http, String line) {
+        var uri = URI.create("http://127.0.0.1:%d/v1/commands".formatted(ports.get(3)));
+        var body = HttpRequest.BodyPublishers.ofString("{\"commands\":[\"%s\"]}".formatted(line));
+        return http.sendAsync(
+                HttpRequest.newBuilder(uri)
+                        .header("Content-Type", "application/json")
+                        .timeout(SOON)
+                        .POST(body)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
     @Test
     void aFrozenNodeCatchesUpAndRunsNoWriteThatWasRepeatedElsewhere() throws Exception {
         var other = start(0);
-        var place = LocalCluster.place(folder, "n1", ports.get(4), ports.get(1));
+        var place =
+                LocalCluster.place(folder, "n1", ports.get(4), ports.get(1)).withHttp(ports.get(3));
         var frozen =
                 NodeProcess.start(
                         place,
@@ -230,7 +245,9 @@ class ChangingNodesTest {
         try {
             frozen.awaitServing(SOON);
             try (var writer = frozen.connect(SOON);
-                    var reader = frozen.connect(SOON)) {
+                    var reader = frozen.connect(SOON);
+                    var http = HttpClient.newHttpClient()) {
+                assertThat(command(http, "SET key first").join().statusCode()).isEqualTo(200);
                 writer.call("SET", "key", "first");
                 reader.call("GET", "key");
                 Operator.signal("STOP", frozen);
@@ -240,6 +257,8 @@ class ChangingNodesTest {
                     impatient.send("SET", "key", "third");
                     impatient.flush();
                 }
+                var httpWrite = command(http, "SET key fourth");
+                var httpRead = command(http, "EXISTS key");
                 Thread.sleep(3_500); // the length of the freeze
                 try (var moved = other.connect()) {
                     setLate(moved, "key", "last");
@@ -249,6 +268,8 @@ class ChangingNodesTest {
                 Operator.signal("CONT", frozen);
                 assertThat(reader.receive().text()).isEqualTo("last");
                 assertThatIOException().isThrownBy(writer::receive);
+                assertThat(httpWrite.join().body()).contains("was frozen, and has not run");
+                assertThat(httpRead.join().body()).contains("\"integer\":1");
                 assertThat(reader.call("GETDEL", "key").text()).isEqualTo("last");
             }
         } finally {

@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 /// @param query parameters after the path, with one character for each byte
 /// @param body lies outside the heap, and is valid until the route has answered
 /// @param address of the client
+/// @param followsFreeze whether it may have arrived while the process was frozen
 /// @param user empty if there are no users, or if the request needs none
 record Call(
         String method,
@@ -39,6 +40,7 @@ record Call(
         HttpHeaders headers,
         ByteBuf body,
         String address,
+        boolean followsFreeze,
         Optional<LoggedInUser> user) {
 
     /// The header with the client's clock in requests, and with its new clock in replies.
@@ -70,12 +72,29 @@ record Call(
                 rest.remove(name);
             }
         }
-        return new Call(method, path, values, rest, headers, body, address, user);
+        return new Call(method, path, values, rest, headers, body, address, followsFreeze, user);
     }
 
     Call as(LoggedInUser identity) {
         return new Call(
-                method, path, variables, query, headers, body, address, Optional.of(identity));
+                method,
+                path,
+                variables,
+                query,
+                headers,
+                body,
+                address,
+                followsFreeze,
+                Optional.of(identity));
+    }
+
+    /// Refuses a write that its client may have repeated elsewhere during a freeze. It would
+    /// overwrite newer values.
+    void demandRecent() {
+        if (followsFreeze) {
+            throw new Problem(
+                    ProblemType.LOADING, "the node was frozen, and has not run this request");
+        }
     }
 
     void demandReadable() {

@@ -91,6 +91,9 @@ final class CommandRoutes {
                         .orElseThrow(() ->
                                 new Problem(ProblemType.NOT_FOUND, "this node has no Redis port"));
         try (var client = door.connect(call.address())) {
+            if (commands.stream().anyMatch(client::mayChange)) {
+                call.demandRecent();
+            }
             Gate.credentials(call)
                     .ifPresent(login ->
                             prepare(

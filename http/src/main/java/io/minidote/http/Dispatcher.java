@@ -92,8 +92,11 @@ final class Dispatcher {
     private HttpAnswer answer(RouteTable.Found found, HttpAdmission admission) {
         found.route().demandKnown(found.call());
         var isAboutData = isAboutData(found.route());
+        if (found.route().right() == Right.WRITE) {
+            found.call().demandRecent();
+        }
         if (isAboutData) {
-            admission.await(found.route().right() == Right.WRITE);
+            admission.await();
         }
         var call = found.call();
         if (found.route().right() != Right.NONE) {

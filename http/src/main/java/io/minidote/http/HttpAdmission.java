@@ -28,11 +28,17 @@ final class HttpAdmission {
         this.replica = replica;
     }
 
+    /// Whether a request that is read now may have arrived while the process was frozen.
+    boolean hasJustFrozen() {
+        var failover = replica.failover();
+        var _ = failover.epoch(System.nanoTime()); // notices a stall
+        return failover.hasJustFrozen(connectedAt - BACKLOG_NANOS);
+    }
+
     /// Returns when a request may run.
     ///
-    /// @throws Problem if it must not: the node stops, or the client may have repeated an update
-    ///   elsewhere while the process was frozen
-    void await(boolean writes) {
+    /// @throws Problem if the node stops
+    void await() {
         var failover = replica.failover();
         while (true) {
             answered = new CompletableFuture<>(); // before the check, so that a drain finds it
@@ -43,10 +49,6 @@ final class HttpAdmission {
                 return;
             }
             end();
-            if (writes && failover.hasJustFrozen(connectedAt - BACKLOG_NANOS)) {
-                throw new Problem(
-                        ProblemType.LOADING, "the node was frozen, and has not run this request");
-            }
             var isAdmitted = new CompletableFuture<Boolean>();
             failover.admit(isAdmitted::complete);
             if (!isAdmitted.join()) {

@@ -213,6 +213,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 request.headers().copy(),
                 request.content().retain(),
                 address(),
+                admission.hasJustFrozen(),
                 Optional.empty());
     }
 
