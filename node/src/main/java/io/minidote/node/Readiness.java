@@ -124,7 +124,7 @@ public final class Readiness {
             found.put(
                     Kind.DISK_HANGS,
                     "the disk of %s hangs: a write has waited for %d s"
-                            .formatted(path, disk.longestWait().toSeconds()));
+                            .formatted(path, diskWait().toSeconds()));
         }
         var status = loop.status();
         contradiction().ifPresent(why -> found.put(Kind.CONTRADICTED, why));
@@ -151,8 +151,13 @@ public final class Readiness {
         return found;
     }
 
+    /// A write that was in progress during a freeze has not waited for the disk meanwhile.
+    private Duration diskWait() {
+        return failover.sinceStall(disk.longestWait());
+    }
+
     boolean diskHangs() {
-        return disk.longestWait().compareTo(HANGING) >= 0;
+        return diskWait().compareTo(HANGING) >= 0;
     }
 
     /// Another attempt to fetch a state does not end the lack.
@@ -238,7 +243,7 @@ public final class Readiness {
 
     private boolean isHealthy() {
         return !loop.writer().diskFull()
-                && disk.longestWait().compareTo(SLOW) < 0
+                && diskWait().compareTo(SLOW) < 0
                 && fullMemory.get() == 0
                 && conditions().isEmpty();
     }

@@ -161,6 +161,13 @@ public final class FailoverGate implements Failover {
         return recovery.lasts(System.nanoTime());
     }
 
+    /// The part of a wait that has passed since the process last stood still.
+    public Duration sinceStall(Duration wait) {
+        var now = System.nanoTime();
+        stalls.check(now);
+        return recovery.since(wait, now);
+    }
+
     @Override
     public boolean hasJustFrozen(long connectedAt) {
         return recovery.hasFrozen(connectedAt, System.nanoTime());

@@ -25,6 +25,11 @@ record StallRecovery(long began, boolean followsFreeze, boolean awaitsCatchUp) {
         return new StallRecovery(began, followsFreeze, false);
     }
 
+    /// The part of a wait that has passed since the stall.
+    Duration since(Duration wait, long now) {
+        return Duration.ofNanos(Math.min(wait.toNanos(), now - began));
+    }
+
     boolean lasts(long now) {
         return awaitsCatchUp || now - began < LEAST_NANOS;
     }

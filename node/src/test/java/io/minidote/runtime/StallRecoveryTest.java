@@ -38,4 +38,10 @@ class StallRecoveryTest {
         assertThat(later.lasts(21 * SECOND)).isFalse();
         assertThat(StallRecovery.over(0).lasts(0)).isFalse();
     }
+
+    @Test
+    void aWaitCountsFromTheEndOfTheStall() {
+        assertThat(frozen.since(Duration.ofSeconds(9), 11 * SECOND)).hasSeconds(1);
+        assertThat(frozen.since(Duration.ofSeconds(6), 20 * SECOND)).hasSeconds(6);
+    }
 }
