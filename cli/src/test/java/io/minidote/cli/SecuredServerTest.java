@@ -302,6 +302,33 @@ class SecuredServerTest {
     }
 
     @Test
+    void commandsReachTheirNodeIfClientsHaveAnotherAuthority() throws Exception {
+        var clients = ClusterCertificate.make(folder.resolve("clients")).folder();
+        var settings =
+                new TreeMap<>(
+                        Map.of(
+                                "redis.tls.certificate", tls.resolve("node.pem").toString(),
+                                "redis.tls.key", tls.resolve("node.key").toString(),
+                                "redis.tls.ca", clients.resolve("ca.pem").toString()));
+        try (var server = serve(settings)) {
+            settings.put("redis.port", Integer.toString(server.redis().getPort()));
+            var environment = new TreeMap<String, String>();
+            settings.forEach((key, value) ->
+                    environment.put(Setting.named(key).orElseThrow().variable(), value));
+            String[] status = {
+                "status",
+                "--tls-certificate=" + clients.resolve("node.pem"),
+                "--tls-key=" + clients.resolve("node.key")
+            };
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(Said.by(environment, status).out()).contains("serves"));
+            assertThat(Said.by(environment, "members", "--at", settings.get("redis.port")).err())
+                    .contains("client certificate", "redis.tls.ca needs that authority");
+        }
+    }
+
+    @Test
     void lockedOutOperatorsCanResetTheUsers() throws IOException {
         try (var server = serve(Map.of());
                 var client = RespConnection.open("127.0.0.1", server.redis().getPort(), PATIENCE)) {

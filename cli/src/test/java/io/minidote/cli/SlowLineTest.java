@@ -3,7 +3,6 @@ package io.minidote.cli;
 import static io.minidote.link.LineOptions.Compression.AUTO;
 import static io.minidote.link.LineOptions.Compression.OFF;
 import static io.minidote.link.LineOptions.Compression.ON;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,10 +18,6 @@ import io.minidote.link.Recorder;
 import io.minidote.link.tcp.JGroupsLink;
 import io.minidote.local.FreePorts;
 import io.minidote.local.SlowLinks;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +26,8 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Two links in this process, with relays between them.
 @Tag("slow")

@@ -149,16 +149,23 @@ public record ConfiguredNode(Configuration configuration) {
         }
     }
 
+    Optional<Path> certificate() {
+        return configuration.get(Setting.REDIS_TLS_CERTIFICATE);
+    }
+
     boolean hasTls() {
-        return configuration.get(Setting.REDIS_TLS_CERTIFICATE).isPresent();
+        return certificate().isPresent();
+    }
+
+    boolean wantsClientCertificate() {
+        return hasTls() && configuration.get(Setting.REDIS_TLS_CA).isPresent();
     }
 
     /// Trusts only the certificate of this node. Presents it too if clients need one.
     Optional<SSLContext> tls() {
-        var isAsked = configuration.get(Setting.REDIS_TLS_CA).isPresent();
+        var isAsked = wantsClientCertificate();
         var key = configuration.get(Setting.REDIS_TLS_KEY).filter(_ -> isAsked).orElse(null);
-        return configuration
-                .get(Setting.REDIS_TLS_CERTIFICATE)
+        return certificate()
                 .map(own -> NodeAccess.tls("redis.tls.", own, isAsked ? own : null, key));
     }
 

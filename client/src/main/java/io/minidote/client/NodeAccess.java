@@ -70,6 +70,19 @@ public final class NodeAccess {
         return other;
     }
 
+    /// The same with a trusted certificate, if these options have a client certificate and no
+    /// authority.
+    NodeAccess trusting(Path trusted) {
+        if (certificate == null || ca != null) {
+            return this;
+        }
+        var other = new NodeAccess();
+        other.ca = trusted;
+        other.certificate = certificate;
+        other.key = key;
+        return other;
+    }
+
     /// The same user and password for a server without TLS.
     NodeAccess withoutTls() {
         var other = new NodeAccess();

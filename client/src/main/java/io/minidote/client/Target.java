@@ -22,6 +22,10 @@ public final class Target {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    private static final String OWN_AUTHORITY =
+            ". Without them this command presents the node's own certificate, so the file"
+                    + " redis.tls.ca needs that authority too";
+
     /// Requests of `MINIDOTE.ADMIN` whose duration depends on their own timeout or on the size of
     /// the data.
     private static final Set<String> LASTING =
@@ -281,7 +285,14 @@ public final class Target {
                 return use.apply(address, connection);
             } catch (IOException failed) {
                 var failure = new ConnectionFailure(failed);
-                var ofTls = failure.ofTls("--tls-ca", "--tls-certificate and --tls-key");
+                var presentsNode =
+                        address.configured()
+                                        .filter(ConfiguredNode::wantsClientCertificate)
+                                        .isPresent()
+                                && access.tls(false).isEmpty();
+                var remedy =
+                        "--tls-certificate and --tls-key" + (presentsNode ? OWN_AUTHORITY : "");
+                var ofTls = failure.ofTls("--tls-ca", remedy);
                 if (ofTls.isPresent()) {
                     throw new CommandFailed(
                             ExitCode.UNREACHABLE,
@@ -289,10 +300,9 @@ public final class Target {
                             failed);
                 }
                 failures.add("%s (%s)".formatted(address, failure.text()));
-                if (failure.isBroken() && access.tls(address.tls()).isPresent()) {
+                if (failure.isBroken() && (presentsNode || access.tls(address.tls()).isPresent())) {
                     // The refusal of a client may reset the connection before its alert is read.
-                    hint =
-                            "the node may want a client certificate: see --tls-certificate and --tls-key";
+                    hint = "the node may want a client certificate: see " + remedy;
                 } else if (shard == null && failure.isClosed()) {
                     hint =
                             option
@@ -350,7 +360,13 @@ public final class Target {
 
     private RespConnection open(Address address) throws IOException {
         var hasSettings = address.configured().filter(ConfiguredNode::hasTls).isPresent();
-        var tls = access.tls(address.tls() && !hasSettings);
+        var options =
+                address.configured()
+                        .filter(_ -> shard == null && fellow == null)
+                        .flatMap(ConfiguredNode::certificate)
+                        .map(access::trusting)
+                        .orElse(access);
+        var tls = options.tls(address.tls() && !hasSettings);
         if (tls.isEmpty() && address.configured().isPresent()) {
             if (shard != null || fellow != null) {
                 return new ShardLogin(address.configured().get().configuration())
@@ -360,7 +376,7 @@ public final class Target {
             return RespConnection.open(address.host(), address.port(), PATIENCE, own, false);
         }
         return RespConnection.open(
-                address.host(), address.port(), PATIENCE, tls, access.checksNames());
+                address.host(), address.port(), PATIENCE, tls, options.checksNames());
     }
 
     private Map<String, String> environment() {
