@@ -13,9 +13,6 @@ import io.minidote.state.Location;
 import io.minidote.state.View;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The histories of all objects of a run. Its methods throw a [Mismatch].
 ///

@@ -12,7 +12,6 @@ import io.minidote.crdt.StringValue;
 import io.minidote.state.StrongFact;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
