@@ -403,6 +403,7 @@ class ConsoleTest {
                 .contains(
                         "n2up to dateprimary",
                         "may have split: n3",
+                        "Each side may have a primary",
                         "This site has several groups");
     }
 
@@ -445,6 +446,29 @@ class ConsoleTest {
                     .contains("strong.voters names Solo, which is no member");
             show("/");
         }
+    }
+
+    @Test
+    void aLaggingMemberIsShownWithTheOriginOfItsMissingUpdates() {
+        show("/");
+        browser.awaitElement(".advice");
+        var page =
+                browser.evaluate(
+                        """
+                        (async () => {
+                          const status = await (await fetch('/v1/status')).json();
+                          const [n2, n3] = ['n2', 'n3'].map(name => status.members.find(each => each.name === name));
+                          status.members.forEach(each => Object.assign(each, { connected: true, cut_off: false, lag_seconds: 0 }));
+                          status.members.push({ name: 'shop', replica: 'shop#1', role: 'edge', state: 'member' });
+                          Object.assign(n3, { lag_seconds: 2, lacks_updates: 4, lacks_updates_of: { 'shop#1': 4 } });
+                          const { clusterView } = await import('./cluster.js');
+                          const text = () => clusterView({ nodes: new Map([['', status]]), may: () => false }).map(part => part?.textContent).join();
+                          const whileConnected = text();
+                          Object.assign(n2, { cut_off: true, round_trip_seconds: 0.777 });
+                          return whileConnected + text();
+                        })()
+                        """);
+        assertThat(page).contains("n3 lags behind", "n1n2n3shopn3···4").doesNotContain("777 ms");
     }
 
     @Test

@@ -25,7 +25,7 @@ function summary(status, links) {
   const lagging = [...new Set(links.statuses.filter(each => each.node_role !== 'edge').flatMap(membersOf)
     .filter(member => member.lags && !isEdge(member)).map(member => member.name))];
   const connected = links.ofHubs.every(link => link.up) ? `All ${all} are connected` : `This node is connected to all ${all}`;
-  if (lagging.length) return ['good', `${connected}. ${subject(lagging)} catching up.`, note];
+  if (lagging.length) return ['good', `${connected}. ${subject(lagging, 'lags', 'lag')} behind.`, note];
   return ['good', links.hubs.every(hub => links.statusOf(hub)) ? `${connected} and up to date.` : `${connected}, and none lags behind this node.`, note];
 }
 
@@ -46,7 +46,7 @@ function* troubles(status, links) {
   const absent = unheard(status, links).filter(name => !isCutOnPurpose(short(status.replica), name, links));
   if (absent.length) {
     yield ['warn', `The near group may have split: ${listed(absent)} not heard`,
-      'Each side has a primary of its own, and may give out the same lock, id or job. Their writes merge later.'];
+      'Each side may have a primary of its own, and give out the same lock, id or job. Their writes merge later.'];
   }
   if (status.near?.warning) {
     yield ['warn', `${status.near.warning[0].toUpperCase()}${status.near.warning.slice(1)}`, 'Raise peer.near, or correct node.site.'];

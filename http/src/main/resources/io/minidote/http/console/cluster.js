@@ -87,7 +87,7 @@ function table(cluster, members) {
       number(member.lacks_updates), cell(member.lag_seconds > 0 && duration(member.lag_seconds) + (member.lag_or_more ? ' +' : '')),
       number(member.ahead_updates), number(member.self ? undefined : member.unconfirmed_updates),
       cell(!member.self && member.heard_seconds_ago !== undefined && `${duration(member.heard_seconds_ago)} ago`),
-      cell(member.connected && member.round_trip_seconds !== undefined && `${count(Math.round(1000 * member.round_trip_seconds))} ms`),
+      cell(member.connected && !links.between(self, member.name).isCut && member.round_trip_seconds !== undefined && `${count(Math.round(1000 * member.round_trip_seconds))} ms`),
       cell(member.catch_up_seconds >= 1 && duration(member.catch_up_seconds)),
       cell(member.sent_bytes !== undefined && sent(member)),
       cell(member.received_bytes !== undefined && bytes(member.received_bytes))))));
@@ -114,7 +114,10 @@ function matrix(members) {
   const others = members.filter(member => member.lacks_updates_of).slice(0, IN_MATRIX);
   const lacking = others.filter(member => member.lacks_updates > 0 && member.lags);
   if (lacking.length === 0) return null;
-  const origins = members.filter(member => member.replica).slice(0, IN_MATRIX);
+  // An edge or a former member has a column only if its updates are missing.
+  const missing = lacking.flatMap(member => Object.keys(member.lacks_updates_of));
+  const origins = [...new Set([...members.map(member => member.replica).filter(Boolean), ...missing])].slice(0, IN_MATRIX)
+    .map(replica => ({ replica, name: short(replica) }));
   return h('section', { class: 'card', 'data-key': 'matrix' },
     h('div', { class: 'head' }, h('h2', {}, 'Missing updates'),
       h('span', { class: 'quiet small' }, 'a row for each member that is behind, a column for the origin of the updates')),
@@ -168,7 +171,7 @@ function resources(status) {
       h('div', { class: `bar ${share > 0.9 ? 'bad' : share > 0.75 ? 'warn' : ''}` }, h('i', { style: { width: `${Math.min(100, 100 * share)}%` } }))]],
     ['Operation log', `${bytes(log.disk_bytes)} on disk, the last ${duration(log.oldest_seconds)}`],
     ['Snapshots', `${bytes(snapshot.disk_bytes)}${snapshot.seconds_ago === undefined ? '' : `, the newest ${duration(snapshot.seconds_ago)} old`}`],
-    ['Not yet stable', `${count(status.unstable_updates)} updates`],
+    ['Not yet stable', `${count(status.unstable_updates)} ${status.unstable_updates === 1 ? 'update' : 'updates'}`],
     ['Requests', `${count(status.requests.queued)} queued, ${count(status.requests.waiting)} waiting for a clock, ${count(status.requests.watches)} ${status.requests.watches === 1 ? 'watch' : 'watches'}`],
     ['Last comparison', compared(status.comparison)],
     ['Running for', duration(status.up_seconds)],
