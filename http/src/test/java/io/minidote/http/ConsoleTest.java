@@ -731,8 +731,10 @@ class ConsoleTest {
         administer(nodes.get(2), "cut", "n2");
         nodes.get(0).multiValueRegister("0", "plan").assign("sea");
         nodes.get(0).register("0", "name").assign("first");
+        nodes.get(0).register("2", "name").assign("first");
         nodes.get(2).multiValueRegister("0", "plan").assign("hills");
         nodes.get(2).register("0", "name").assign("second");
+        nodes.get(2).register("2", "name").assign("second");
         nodes.get(2).node().administration().run(List.of("heal", "all"), _ -> {});
 
         show("/#/data/0/plan");
@@ -741,7 +743,7 @@ class ConsoleTest {
         browser.await("document.querySelectorAll('.conflict').length + ''", "0");
 
         show("/#/lost");
-        browser.awaitTexts("tbody td:nth-child(-n + 2)", "0", "name");
+        browser.awaitTexts("tbody td:nth-child(-n + 2)", "2", "name", "0", "name");
         browser.awaitPart(
                 "tbody td:nth-child(5)", browser.evaluate("new Date().getFullYear() + ''"));
         assertThat(browser.errors).isEmpty();
