@@ -9,8 +9,11 @@ import io.minidote.doors.users.Users;
 import io.minidote.http.Route.Right;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.scope.KeySelector;
+import io.minidote.state.Location;
+import io.minidote.state.ReservedBuckets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Tells a user its rights, so that a client can leave out the requests that would be denied.
 /// Unlike a denial, the question adds nothing to `ACL LOG`.
@@ -34,9 +37,9 @@ record RightsRoute(ReplicaAccess replica, Gate gate) {
                     "slowlog|reset",
                     "ft.info",
                     "ft.search",
-                    "ft.aggregate",
-                    "ft.create",
-                    "ft.dropindex");
+                    "ft.aggregate");
+
+    private static final List<String> ONLY_AT_HUBS = List.of("ft.create", "ft.dropindex");
 
     Route route() {
         return Route.get(
@@ -45,7 +48,8 @@ record RightsRoute(ReplicaAccess replica, Gate gate) {
                         "Rights",
                         Right.READ,
                         "Lists the `commands` whose rights these requests need, as far as the user"
-                                + " has them. At an edge, its `scope` limits them.",
+                                + " has them. At an edge, its `scope` limits them, and"
+                                + " `in_scope` tells whether it has the bucket and the key.",
                         this::answer)
                 .with(ObjectName.BUCKET, "string", "Only the rights in this bucket.")
                 .with(ObjectName.KEY, "string", "Only the rights to this key.");
@@ -56,18 +60,21 @@ record RightsRoute(ReplicaAccess replica, Gate gate) {
         var bucket = call.firstBytes(ObjectName.BUCKET);
         var key = call.bytes(ObjectName.KEY).stream().findFirst();
         var scope = replica.scope();
-        var isOpen =
-                !bucket.equals(Users.BUCKET) && (scope.isAll() || reaches(scope.readable(), call));
+        var isInScope = scope.isAll() || reaches(scope.readable(), call);
+        var isOpen = isInScope && !bucket.equals(Users.BUCKET);
         var isWritable =
                 isOpen
                         && !StarterData.isIn(bucket)
+                        && !(replica.isEdge() && belongsToHubs(bucket))
                         && (scope.isAll() || reaches(scope.writable(), call));
         var body = Json.object().put("reads_all_keys", user.mayReadAllKeys());
         if (!scope.isAll()) {
-            body.put("scope", scope.toString());
+            body.put("scope", scope.toString()).put("in_scope", isInScope);
         }
         var commands = body.putArray("commands");
-        WITHOUT_KEYS.stream()
+        Stream.concat(
+                        WITHOUT_KEYS.stream(),
+                        replica.isEdge() ? Stream.empty() : ONLY_AT_HUBS.stream())
                 .filter(command -> user.denies(Access.of(command, List.of())).isEmpty())
                 .forEach(commands::add);
         READING.stream()
@@ -77,6 +84,11 @@ record RightsRoute(ReplicaAccess replica, Gate gate) {
                 .filter(command -> isWritable && mayUse(user, command, key, true))
                 .forEach(commands::add);
         return Reply.json(body);
+    }
+
+    private static boolean belongsToHubs(Bytes bucket) {
+        return new Location(bucket, Bytes.EMPTY).isReserved()
+                && !bucket.equals(ReservedBuckets.LIMITS);
     }
 
     /// Whether a part of an edge's scope has the bucket and the key, as far as the request names

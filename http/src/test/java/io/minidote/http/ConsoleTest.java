@@ -52,6 +52,7 @@ class ConsoleTest {
     private static final String FOCUS =
             "document.activeElement.ariaLabel ?? document.activeElement.textContent";
     private static final String AGREEMENT = "[data-key=replicas] [role=status]";
+    private static final String NOTES = "[data-key=replicas] .note";
 
     private static List<Minidote> nodes;
     private static Cluster shared;
@@ -209,6 +210,29 @@ class ConsoleTest {
             browser.click("[aria-label='Heal: shop']");
             browser.awaitTexts(".edges button", "Take offline");
 
+            browser.awaitPart(".map", "uplink");
+            administer(all.get(0), "cut", "h2");
+            browser.awaitTexts(".place > span", "cut off", "cut off");
+            administer(all.get(0), "heal", "h2");
+            browser.await(
+                    """
+                    (async () => {
+                      const [edge, hub] = await Promise.all(['', '%s'].map(async node => (await fetch(`${node}/v1/status`)).json()));
+                      edge.uplink = 'h2';
+                      hub.members.find(each => each.name === 'h1').connected = false;
+                      const parts = (await import('./cluster.js')).clusterView({ nodes: new Map([['', edge], ['h2', hub]]), may: () => false });
+                      return parts.find(part => part?.dataset.key === 'map').querySelector('.place > span').textContent;
+                    })()
+                    """
+                            .formatted(cluster.console(1)),
+                    "not heard");
+
+            // Only hubs change indexes and the other internal data.
+            browser.evaluate("location.hash = '#/search'");
+            browser.awaitTexts(".indexes > p", "There is no index.");
+            browser.evaluate("location.hash = '#/data/minidote:releases'");
+            browser.awaitPart("[data-key=none]", "You may not write in this bucket");
+
             browser.open(cluster.console(0));
             browser.awaitTexts(AGREEMENT, "all agree");
             cluster.stop(2);
@@ -240,6 +264,32 @@ class ConsoleTest {
             browser.awaitPart("[data-key=replicas]", "outside the scope of shop");
             browser.await(VALUES, "none");
 
+            browser.open(cluster.console(1));
+            browser.awaitTexts(NOTES, "This key is outside the scope of shop.");
+            browser.await(VALUES, "none");
+            browser.fill("#live-key", "product:1");
+            browser.click("#live-key + button");
+            browser.await(VALUES, "tea,tea");
+            browser.awaitTexts(".side:has(button) > span", " hub");
+
+            // The replies for a user without rights to this key.
+            browser.evaluate(
+                    """
+                    (real => {
+                      window.fetch = async (url, options) => (url.includes('/v1/rights?')
+                        ? Response.json({ ...await (await real(url, options)).json(), commands: [] }) : real(url, options));
+                    })(window.fetch)
+                    """);
+            browser.click("#live-key + button");
+            browser.awaitTexts("[data-key=replicas] > p", "You may not read product:1.");
+
+            browser.evaluate("location.hash = '#/search'");
+            browser.awaitTexts(
+                    ".indexes > p",
+                    "This edge has only its scope: write shop:*, read product:*",
+                    "There is no index in it.");
+
+            show("/");
             browser.open(URI.create(cluster.console(1) + "/#/data/0/product:1"));
             browser.awaitPart(".keys", "only its scope: write shop:*");
             browser.awaitTexts(".object :is(.value, button), #delete", "tea");
@@ -408,6 +458,29 @@ class ConsoleTest {
     }
 
     @Test
+    void aLaggingMemberIsShownWithTheOriginOfItsMissingUpdates() {
+        show("/");
+        browser.awaitElement(".advice");
+        var page =
+                browser.evaluate(
+                        """
+                        (async () => {
+                          const status = await (await fetch('/v1/status')).json();
+                          const [n2, n3] = ['n2', 'n3'].map(name => status.members.find(each => each.name === name));
+                          status.members.forEach(each => Object.assign(each, { connected: true, cut_off: false, lag_seconds: 0 }));
+                          status.members.push({ name: 'shop', replica: 'shop#1', role: 'edge', state: 'member' });
+                          Object.assign(n3, { lag_seconds: 2, lacks_updates: 4, lacks_updates_of: { 'shop#1': 4 } });
+                          const { clusterView } = await import('./cluster.js');
+                          const text = () => clusterView({ nodes: new Map([['', status]]), may: () => false }).map(part => part?.textContent).join();
+                          const whileConnected = text();
+                          Object.assign(n2, { cut_off: true, round_trip_seconds: 0.777 });
+                          return whileConnected + text();
+                        })()
+                        """);
+        assertThat(page).contains("n3 lags behind", "n1n2n3shopn3···4").doesNotContain("777 ms");
+    }
+
+    @Test
     void theLastComparisonAndItsFindingsAreShown() {
         show("/");
         Awaitility.await()
@@ -446,29 +519,6 @@ class ConsoleTest {
                     .contains("strong.voters names Solo, which is no member");
             show("/");
         }
-    }
-
-    @Test
-    void aLaggingMemberIsShownWithTheOriginOfItsMissingUpdates() {
-        show("/");
-        browser.awaitElement(".advice");
-        var page =
-                browser.evaluate(
-                        """
-                        (async () => {
-                          const status = await (await fetch('/v1/status')).json();
-                          const [n2, n3] = ['n2', 'n3'].map(name => status.members.find(each => each.name === name));
-                          status.members.forEach(each => Object.assign(each, { connected: true, cut_off: false, lag_seconds: 0 }));
-                          status.members.push({ name: 'shop', replica: 'shop#1', role: 'edge', state: 'member' });
-                          Object.assign(n3, { lag_seconds: 2, lacks_updates: 4, lacks_updates_of: { 'shop#1': 4 } });
-                          const { clusterView } = await import('./cluster.js');
-                          const text = () => clusterView({ nodes: new Map([['', status]]), may: () => false }).map(part => part?.textContent).join();
-                          const whileConnected = text();
-                          Object.assign(n2, { cut_off: true, round_trip_seconds: 0.777 });
-                          return whileConnected + text();
-                        })()
-                        """);
-        assertThat(page).contains("n3 lags behind", "n1n2n3shopn3···4").doesNotContain("777 ms");
     }
 
     @Test

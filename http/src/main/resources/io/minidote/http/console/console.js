@@ -37,8 +37,8 @@ const VIEWS = [
 ];
 
 // The data of all views. `nodes` has the status of each node that answers by its HTTP address; this
-// node has the key ''.
-const state = { nodes: new Map(), shards: undefined, pulse: undefined, may, render, renderSoon };
+// node has the key ''. `scope` is that of this node, if it is a scoped edge.
+const state = { nodes: new Map(), shards: undefined, pulse: undefined, scope: undefined, may, render, renderSoon };
 let shown;
 let planned;
 
@@ -81,6 +81,7 @@ function render() {
   const isOpen = rights.value && current.isAllowed() && !(current.needsStatus && own.problem);
   enter(isOpen ? current : undefined);
   if (name === current.path) visited.set(current, location.hash || '#/');
+  state.scope = rights.value?.scope;
   if (own === status) Object.assign(state, { nodes: statuses(status), shards: knownShards(status), pulse: pulse.value });
   document.title = status.value ? `${short(status.value.replica)} · Minidote` : 'Minidote';
   show(part('nav'), rights.value && VIEWS.filter(each => each.isAllowed()).map(each => tab(each, each === current)));

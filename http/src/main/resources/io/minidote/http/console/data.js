@@ -9,7 +9,7 @@ import { address } from './livekey.js';
 import { byName } from './members.js';
 import { newKeyView } from './newkey.js';
 import { count } from './numbers.js';
-import { Rights } from './rights.js';
+import { Rights, scopeNote } from './rights.js';
 import { otherOwner, ownerNote, shardLink } from './shards.js';
 import { typeName } from './types.js';
 
@@ -94,7 +94,7 @@ function keys(context, current) {
       place.rights.may('minidote.update') && h('a', { class: 'button', href: address(bucket), on: { click: () => setTimeout(() => document.getElementById('new-key')?.focus(), 50) } }, 'New key'),
       h('input', { id: 'search', type: 'search', value: search, placeholder: mayList ? 'Search: a text, or user:*' : 'The name of a key', 'aria-label': 'Search keys', autocomplete: 'off',
         title: 'Finds keys that contain this text, or match it as a pattern. Enter opens the key of this name.', on: { input } })),
-    place.rights.value?.scope && h('p', { class: 'quiet small wrap', 'data-key': 'edge' }, `This edge has only its scope: ${place.rights.value.scope}`),
+    scopeNote(place.rights.value?.scope),
     shards?.length > 1 && scope(shards, bucket),
     mayList ? found(context, current) : h('p', { class: 'quiet small' }, 'You may not list keys. Type the name of one, and press Enter.'),
     buckets.value?.buckets.some(each => isInternal(each.bucket)) && internalChoice(render));

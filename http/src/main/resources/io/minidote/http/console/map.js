@@ -11,13 +11,21 @@ export const WITH_BUTTONS = 5;
 export function describe(hub, { status, self, links }) {
   if (hub.self) return { said: 'this node', color: '' };
   if (hub.state !== 'member') return { said: hub.state, color: 'warn' };
-  if (hub.isIdle) return { said: 'hub', color: 'off' };
+  const isAtEdge = status.node_role === 'edge';
+  if (isAtEdge && links.isCutOff(hub.name)) return { said: 'cut off', color: 'bad' };
+  if (hub.isIdle) return isMissed(hub.name, links) ? { said: 'not heard', color: 'bad' } : { said: 'hub', color: 'off' };
   const link = links.between(self, hub.name);
   const lag = hub.lags && hub.lacks_updates > 0 && `lacks ${count(hub.lacks_updates)} · ${duration(hub.lag_seconds)}`;
-  if (hub.connected && !link.isCut) return lag ? { said: lag, color: 'warn' } : { said: 'up to date', color: '' };
+  if (hub.connected && !link.isCut) return lag ? { said: lag, color: 'warn' } : { said: isAtEdge ? 'uplink' : 'up to date', color: '' };
   const relay = links.relayOf(link);
   if (relay) return { said: `through ${relay}`, color: 'warn' };
   return { said: links.isCutOff(hub.name) ? 'cut off' : status.near?.stopped.includes(hub.name) ? 'stopped' : 'not heard', color: 'bad' };
+}
+
+// Whether a hub does not answer this browser, and all its reported links are down.
+function isMissed(name, links) {
+  const reported = links.of(name).filter(link => link.up !== undefined);
+  return !links.statusOf(name) && reported.length > 0 && reported.every(link => !link.up);
 }
 
 // A hub's own status is the latest news of its role. A hub that is alone in its group needs no mark.

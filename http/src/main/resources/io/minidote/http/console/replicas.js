@@ -14,7 +14,7 @@ import { typeName } from './types.js';
 
 let key = localStorage.getItem('key') || null;
 
-// The rights to the key at this node, and at each scoped edge by its address. Other nodes have the same as this one.
+// The rights to the key, by the address of a node. Nodes without a scope all have the same.
 const rightsAt = new Map();
 
 // For each second, the values by the addresses of the nodes.
@@ -33,11 +33,12 @@ export function replicasOfKey(state, members) {
   const isTrial = Boolean(state.pulse?.test_faults);
   if (isTrial) key ??= ownKey(state.shards, 'visits');
   const owner = key !== null && otherOwner(state.shards, key);
+  const isHereScoped = hasScope(state.nodes.get(''));
   const asked = (owner || key === null ? [] : [...state.nodes]).slice(0, MOST)
-    .map(([node, status]) => ({ node, name: short(status.replica), rights: rightsOf(status.members.some(each => each.self && isScoped(each)) ? node : '', state.render) }))
+    .map(([node, status]) => ({ node, name: short(status.replica), rights: rightsOf(isHereScoped || hasScope(status) ? node : '', state.render) }))
     .sort((a, b) => byName(a.name, b.name));
   const nodes = asked.filter(each => each.rights.may('minidote.read'));
-  const outside = asked.filter(({ rights }) => rights.value?.scope && !rights.may('minidote.read')).map(each => each.name);
+  const outside = asked.filter(({ rights }) => rights.value?.in_scope === false).map(each => each.name);
   const own = asked.find(each => each.node === '')?.rights;
   [...shown.keys()].filter(node => !nodes.some(each => each.node === node)).forEach(unwatch);
   const sides = nodes.map(each => ({ ...each, ...watch(each, state.renderSoon) }));
@@ -60,13 +61,15 @@ export function replicasOfKey(state, members) {
         h('output', { class: side.number === undefined && side.objects?.length ? 'text' : '', title: side.said }, side.said),
         isTrial && side.rights.may('minidote.update') && button('+1', () => add(side.node), { 'aria-label': `Add 1 at ${side.name}` })))),
     owner && ownerNote(owner, key, address('0', key)),
-    own?.value && !own.value.scope && !own.may('minidote.read') && h('p', { class: 'quiet small' }, `You may not read ${text(key)}.`),
+    own?.value && own.value.in_scope !== false && !own.may('minidote.read') && h('p', { class: 'quiet small' }, `You may not read ${text(key)}.`),
     outside.length > 0 && h('p', { class: 'quiet small note' }, `This key is outside the scope of ${listed(outside)}.`),
     sides.filter(side => side.problem).map(({ name, problem }) => h('p', { class: 'conflict' }, `${name}: ${problem.message}`)),
     race(sides),
     state.pulse?.consoles.length === 0 ? members.length > 1 && h('p', { class: 'quiet small note' }, 'Set http.consoles to see other nodes here as well.')
       : sides.length > 0 && unread.length > 0 && !isLoading && h('p', { class: 'quiet small note' }, `${subject(unread)} not read, and may have another value.`));
 }
+
+const hasScope = status => status.members.some(each => each.self && isScoped(each));
 
 function rightsOf(node, render) {
   if (!rightsAt.has(node)) rightsAt.set(node, new Rights({ bucket: '0', key }, render, node));

@@ -1,5 +1,6 @@
 // The rights of the user. The console offers only what they allow, and sends no request that they deny.
 
+import { h } from './dom.js';
 import { ask, path, Reading } from './api.js';
 
 // Milliseconds between two questions.
@@ -10,6 +11,9 @@ export const rightsTo = (place, node) => ask(path('/v1/rights', place), { node }
 
 // Adds the scope of an edge to the reason for a refusal.
 export const withinScope = rights => (rights?.scope ? ` The scope of this edge is: ${rights.scope}.` : '');
+
+// Tells that a list covers only the scope of an edge.
+export const scopeNote = scope => scope && h('p', { class: 'quiet small wrap', 'data-key': 'edge' }, `This edge has only its scope: ${scope}`);
 
 export class Rights extends Reading {
   constructor(place, render, node) {

@@ -8,6 +8,7 @@ import { address } from './livekey.js';
 import { byName } from './members.js';
 import { bytes, count, exact } from './numbers.js';
 import { pager, Paging } from './paging.js';
+import { scopeNote } from './rights.js';
 
 // The number of matches on a page, unless the options have a LIMIT.
 const MATCHES = 20;
@@ -28,7 +29,7 @@ let found;
 const idOf = ({ bucket, name }) => JSON.stringify({ bucket, name });
 const labelOf = ({ bucket, name }) => `${text(bucket)}/${text(name)}`;
 
-export function searchView({ render, may }) {
+export function searchView({ render, may, scope }) {
   indexes ??= new Reading(() => ask('/v1/indexes'), render);
   indexes.refresh(900);
   const all = indexes.value?.indexes.toSorted((a, b) => byName(labelOf(a), labelOf(b)));
@@ -36,9 +37,10 @@ export function searchView({ render, may }) {
   const { shown, controls } = paging.of(all ?? [], labelOf, render);
   return [h('section', { class: 'card indexes', 'data-key': 'indexes' },
     h('div', { class: 'head' }, h('h2', {}, 'Indexes')),
+    scopeNote(scope),
     progress(indexes),
     controls,
-    all?.length === 0 && h('p', {}, 'There is no index.',
+    all?.length === 0 && h('p', {}, scope ? 'There is no index in it.' : 'There is no index.',
       may('ft.create') && [' Create one in the command line: ', h('code', {}, 'FT.CREATE items PREFIX 1 item: SCHEMA name TEXT')]),
     all?.length > 0 && table(['Index', 'Database', 'State', 'Documents', 'Size', 'Backlog', 'Failures', 'Definition'], shown.map(indexLine))),
   all && chosen && may('ft.search') && queryBox(all, render)];
