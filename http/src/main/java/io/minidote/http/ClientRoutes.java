@@ -33,7 +33,8 @@ final class ClientRoutes {
                                 "listClients",
                                 "Clients",
                                 Right.ADMINISTER,
-                                "Lists the clients of this node's Redis port, the oldest first.",
+                                "Lists the clients of this node's Redis port, the oldest first."
+                                        + " A follower marks those at its primary as `relayed`. The primary lists them as `hosted`.",
                                 this::clients)
                         .with(COUNT, "integer", "Maximum number of clients; 500 unless set.")
                         .with("offset", "integer", "The number of clients to skip.")
@@ -112,7 +113,8 @@ final class ClientRoutes {
                 .put("blocked", client.waits)
                 .put("subscribed", client.hears())
                 .put("in_transaction", client.queued != ClientInfo.NO_TRANSACTION)
-                .put("relayed", client.isAway);
+                .put("relayed", client.isAway)
+                .put("hosted", client.isHosted);
     }
 
     private Reply disconnect(Call call) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.api.Minidote;
 import io.minidote.codec.ClockText;
+import io.minidote.near.NearRole;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.programs.Ports;
@@ -11,10 +12,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -195,6 +198,53 @@ class ConsoleLoginTest {
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
         logOut();
+    }
+
+    @Test
+    void aFollowerNamesThePrimaryThatRunsItsClients() throws IOException {
+        var near = Minidote.inMemory(List.of("a", "b"));
+        var a = ProtectedNode.of(near.getFirst().node());
+        var b = ProtectedNode.of(near.getLast().node());
+        try (var _ = near.getFirst();
+                var _ = near.getLast();
+                var _ = a.door();
+                var _ = b.door()) {
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> isFollower(a) || isFollower(b));
+            var follower = isFollower(a) ? a : b;
+            var primary = isFollower(a) ? b : a;
+            var note = "to the primary " + (isFollower(a) ? "b" : "a");
+            try (var atFollower = HttpDoor.open(HttpDoorOptions.at(0), follower);
+                    var atPrimary = HttpDoor.open(HttpDoorOptions.at(0), primary);
+                    var client = follower.client("CLIENT SETNAME shop", "SET a 1", "SELECT 2")) {
+                var databaseAndCommand = "tbody td:is(:nth-child(6), :nth-child(9))";
+                showClients(atFollower);
+                browser.awaitTexts(databaseAndCommand, "–", "– relayed");
+                for (var view : List.of("clients", "slow", "lost", "commands")) {
+                    browser.click("#nav [href='#/%s']".formatted(view));
+                    browser.awaitPart("[data-key=%s] [data-key=primary]".formatted(view), note);
+                }
+
+                showClients(atPrimary);
+                browser.awaitTexts(databaseAndCommand, "2", "select at a follower");
+                browser.awaitTexts("[data-key=primary]");
+                browser.click("[aria-label='Disconnect shop']");
+                browser.click("dialog .danger");
+                assertThat(client.getInputStream().read()).isEqualTo(-1);
+                logOut();
+            }
+        }
+    }
+
+    private static boolean isFollower(ProtectedNode node) {
+        return node.inner().near().role(System.nanoTime()).kind() == NearRole.Kind.FOLLOWER;
+    }
+
+    private void showClients(HttpDoor door) {
+        browser.open(
+                URI.create("http://localhost:%d/#/clients".formatted(door.address().getPort())));
+        submit("", ProtectedNode.PASSWORD);
     }
 
     /// Runs an example of the manual in a page of another origin, and expects a change in its log.

@@ -5,6 +5,7 @@ import { ask } from './api.js';
 import { inQuotes } from './bytes.js';
 import { button, confirmed } from './controls.js';
 import { keepDraft } from './drafts.js';
+import { primaryNote } from './nodes.js';
 import { count } from './numbers.js';
 
 // The maximum numbers of entries in the transcript, and of shown lines of one reply.
@@ -34,7 +35,7 @@ const nameOf = line => line.split(/\s/, 1)[0].replace(/["']/g, '').toUpperCase()
 const endsTransaction = line => /^(EXEC|DISCARD)$/.test(nameOf(line)) || /^minidote\.once\s.*\sexec$/i.test(line);
 const prompt = () => `${database}${held.length ? ' (MULTI)' : ''}>`;
 
-export function commandsView({ render }) {
+export function commandsView({ nodes, render }) {
   // The view may appear only after the address has changed, while the page loads.
   if (!document.getElementById('command')) queueMicrotask(() => document.getElementById('command')?.focus());
   const submit = event => {
@@ -53,8 +54,9 @@ export function commandsView({ render }) {
   };
   return [h('section', { class: 'card commands', 'data-key': 'commands' },
     h('div', { class: 'head' }, h('h2', {}, 'Command line'),
-      h('span', { class: 'quiet small' }, 'Redis commands at this node, with your rights. ↑ recalls one; Shift+Enter begins another line.'),
+      h('span', { class: 'quiet small' }, 'Redis commands, with your rights. ↑ recalls one; Shift+Enter begins another line.'),
       entries.length > 0 && button('Clear', clear, { class: 'plain right' })),
+    primaryNote(nodes, 'Commands on data run there.'),
     h('div', { class: 'transcript', role: 'log', 'data-key': 'transcript' }, entries.map(entryView)),
     h('form', { 'data-key': 'command', on: { submit } },
       h('label', { class: 'mono quiet', for: 'command' }, prompt()),

@@ -7,13 +7,14 @@ import { text } from './bytes.js';
 import { progress, table } from './controls.js';
 import { address } from './livekey.js';
 import { short } from './members.js';
+import { primaryNote } from './nodes.js';
 import { count, moment } from './numbers.js';
 import { Paging } from './paging.js';
 
 let lost;
 const paging = new Paging('writes');
 
-export function lostView({ render }) {
+export function lostView({ nodes, render }) {
   lost ??= new Reading(() => ask('/v1/lost'), render);
   lost.refresh(900);
   const { count: all, latest } = lost.value ?? {};
@@ -21,8 +22,9 @@ export function lostView({ render }) {
   return [h('section', { class: 'card', 'data-key': 'lost' },
     h('div', { class: 'head' }, h('h2', {}, 'Lost writes')),
     h('p', { class: 'quiet', style: { marginBottom: '12px' } },
-      'Clients of this node wrote these values while others wrote the same key elsewhere, and the later write won. ',
+      'This node wrote these values while others wrote the same key elsewhere, and the later write won. ',
       'Counters, sets and lists lose nothing: they keep what both did.'),
+    primaryNote(nodes, 'Their lost writes are listed there.'),
     progress(lost),
     controls,
     latest?.length === 0 && h('p', {}, 'No write of this node has lost.'),

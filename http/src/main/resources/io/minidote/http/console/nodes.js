@@ -49,6 +49,15 @@ function distinct(own) {
 export const statuses = own => new Map(distinct(own).filter(({ problem, isForeign }) => !problem && !isForeign)
   .map(({ node, status }) => [node, status]));
 
+// At a follower: names the primary, with a link to the same view in its console.
+export function primaryNote(nodes, consequence) {
+  const { role, primary } = nodes.get('')?.near ?? {};
+  if (role !== 'follower') return null;
+  const [node] = [...nodes].find(([, status]) => short(status.replica) === primary) ?? [];
+  return h('p', { class: 'quiet small', 'data-key': 'primary' }, 'This node relays its Redis clients to the primary ',
+    node ? h('a', { href: `${node}/${location.hash}` }, primary) : primary, `. ${consequence}`);
+}
+
 // All shards; undefined without shards. A console that this browser reaches precedes the address that a shard reports.
 export const knownShards = own => own.value?.shards?.map(shard => ({
   ...shard,
