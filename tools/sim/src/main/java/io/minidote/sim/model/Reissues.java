@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The rule for a reissue: it has the result that its original would have if it arrived now.
@@ -163,8 +164,9 @@ record Reissues(Commits commits) {
     }
 
     /// Whether a value differs only because an unseen assignment stays lost. The cluster has then
-    /// shown the value that the original had seen, and the reissue has the original's result.
-    private static boolean lacksOnlyLosers(
+    /// shown the value that the original had seen, or the original has beaten that assignment
+    /// before it removed its own. The reissue has the original's result.
+    private boolean lacksOnlyLosers(
             Place place, DataType<?, ?, ?> type, Commit reissue, Commit late) {
         if (!HIDE_LOSERS.contains(type)) {
             return false;
@@ -178,8 +180,28 @@ record Reissues(Commits commits) {
                 && Stream.concat(expected.keySet().stream(), found.keySet().stream())
                         .filter(it -> !Objects.equals(expected.get(it), found.get(it)))
                         .allMatch(it ->
-                                Objects.equals(shown.get(it), seen.get(it))
-                                        && Objects.equals(found.get(it), own.get(it)));
+                                Objects.equals(found.get(it), own.get(it))
+                                        && (Objects.equals(shown.get(it), seen.get(it))
+                                                || hasWonEarlier(place, type, it, reissue)));
+    }
+
+    /// Whether the value of the original wins at a part of an object, before its last change there.
+    private boolean hasWonEarlier(
+            Place place, DataType<?, ?, ?> type, Object part, Commit reissue) {
+        var changes = reissue.original.changes;
+        return IntStream.range(0, changes.size())
+                .filter(it ->
+                        changes.get(it).place().equals(place) && changes.get(it).type() == type)
+                .skip(1)
+                .anyMatch(next -> {
+                    var later = new BitSet();
+                    later.set(next, changes.size());
+                    var begun = arrive(reissue, later);
+                    var own = parts(begun.past, place, type).get(part);
+                    return own != null
+                            && own.equals(
+                                    parts(healed(reissue, begun).commits(), place, type).get(part));
+                });
     }
 
     /// The scores of a sorted set by their members, or the one value of another object.
