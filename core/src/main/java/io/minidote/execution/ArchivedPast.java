@@ -93,7 +93,7 @@ final class ArchivedPast implements Original.Past {
         var isOwn =
                 named.replica().equals(dots.nameInEffects(origin))
                         && !update.after().contains(named);
-        var dot = isOwn ? new Dot(origin, named.counter()) : named;
+        var dot = isOwn ? new Dot(origin, named.counter()) : ofEarlierCopy(named);
         if (isOwn && dot.counter() >= update.first().counter()) {
             return first.plus(dot.counter() - update.first().counter());
         }
@@ -103,6 +103,19 @@ final class ArchivedPast implements Original.Past {
         var present = dots.names(dot).stream().filter(delivered::contains).findFirst();
         isUncertain |= present.isEmpty() && !dots.isComplete();
         return present.orElse(dot);
+    }
+
+    /// The dot of a named event, if the update continues the data of a copy that has issued it.
+    private Dot ofEarlierCopy(Dot named) {
+        if (!update.after().contains(named)) {
+            for (var each : update.after().replicas()) {
+                if (!each.equals(named.replica())
+                        && dots.nameInEffects(each).equals(named.replica())) {
+                    return new Dot(each, named.counter());
+                }
+            }
+        }
+        return named;
     }
 
     @Override

@@ -125,6 +125,38 @@ class CopiedVolumeTest {
         }
     }
 
+    /// The archive then has the name of the second replica, and the updates of the first.
+    @Test
+    void aCopyThatBecomesANewReplicaTooLateRepeatsAllItsWrites() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            await().atMost(Nodes.LONG).until(() -> nodes.get("a").view().level() == Upgrade.LEVEL);
+            var all = new ArrayList<>(add(nodes.get("a"), "common", 3));
+            nodes.close("a");
+            copy(nodes.data("a"), folder.resolve("copy"));
+            awaitServing(nodes.open("a"));
+            all.addAll(add(nodes.get("a"), "original", 4));
+            for (var name : List.of("b", "c")) {
+                await().atMost(Nodes.LONG).until(() -> elements(nodes.get(name)).containsAll(all));
+            }
+            List.of("a", "b", "c").forEach(nodes::close);
+
+            copy(folder.resolve("copy"), nodes.data("a"));
+            awaitServing(nodes.open("a"));
+            all.addAll(add(nodes.get("a"), "copy", 9));
+            nodes.close("a");
+            try (var data = DataDirectory.open(nodes.data("a"), "a", 1)) {
+                data.renew(7);
+            }
+            nodes.open("b");
+            nodes.open("c");
+            var a = nodes.open("a");
+            await().atMost(Nodes.LONG)
+                    .until(() ->
+                            !a.storage().setAside().isEmpty() && a.readiness().reasons().isEmpty());
+            assertThat(elements(a)).containsExactlyInAnyOrderElementsOf(all);
+        }
+    }
+
     /// The removal of the copied replica waits for c, as it would for an edge that is offline.
     @ParameterizedTest
     @ValueSource(ints = {0, 9})

@@ -60,24 +60,40 @@ final class Lineage {
         return List.copyOf(earlier.subList(earlier.indexOf(of) + 1, earlier.size()));
     }
 
-    /// The point of the fork, if `origin` was archived as a copy.
+    /// The replica whose archive has the updates of `origin`.
+    private Optional<ReplicaId> archiveOf(ReplicaId origin) {
+        return archives.setAside().stream().filter(it -> origins(it).contains(origin)).findFirst();
+    }
+
+    /// The point of the fork, if `origin` has written as a copy.
     Optional<Divergence> divergence(ReplicaId origin) throws IOException {
-        if (!archives.setAside().contains(origin)) {
+        var archive = archiveOf(origin).orElse(null);
+        if (archive == null) {
             return Optional.empty();
         }
         var since = since(origin);
         var next = since.isEmpty() ? archives.replica() : since.getFirst();
-        return Divergence.read(archives.notesOn(origin), origin, next);
+        return Divergence.read(
+                archives.notesOn(archive), Divergence.file(origin, archive), origin, next);
+    }
+
+    /// The forks of the replicas on whose data `origin` has continued.
+    List<Divergence> inherited(ReplicaId origin) throws IOException {
+        var forks = new ArrayList<Divergence>();
+        for (var each : origins(origin)) {
+            if (!each.equals(origin)) {
+                divergence(each).ifPresent(forks::add);
+            }
+        }
+        return forks;
     }
 
     /// Present if the updates of `origin` are those of a cluster that a restore has replaced.
     Optional<LostCluster> lostCluster(ReplicaId origin) throws IOException {
-        for (var archive : archives.setAside()) {
-            if (origins(archive).contains(origin)) {
-                return LostCluster.read(archives.notesOn(archive));
-            }
-        }
-        return Optional.empty();
+        var archive = archiveOf(origin);
+        return archive.isEmpty()
+                ? Optional.empty()
+                : LostCluster.read(archives.notesOn(archive.get()));
     }
 
     /// The events of `origin` that the cluster has, as soon as that is certain: when the origin is
@@ -105,12 +121,13 @@ final class Lineage {
                 : Optional.empty();
     }
 
-    /// Notes a fork that the replica had not noticed, because it was forgotten or rebuilt first.
-    /// Otherwise its updates up to the cut would count as present.
+    /// Notes a fork that the replica had not noticed, because it was forgotten, rebuilt or renewed
+    /// first. Otherwise its updates up to the cut would count as present.
     ///
     /// @param view has the origin as retired
     void findFork(ReplicaId origin, ArchivedLog log, View view) throws IOException {
-        if (!archives.setAside().contains(origin) || divergence(origin).isPresent()) {
+        var archive = archiveOf(origin).orElse(null);
+        if (archive == null || divergence(origin).isPresent()) {
             return;
         }
         var past = new CommonPast(origin);
@@ -129,8 +146,8 @@ final class Lineage {
         var theirs = RunHistory.read(view.read(RunHistory.key(origin)).value());
         var fork = past.fork(theirs, view.membership());
         if (fork.isPresent()) {
-            var notes = archives.notesOn(origin);
-            Divergence.write(notes, fork.getAsLong());
+            var notes = archives.notesOn(archive);
+            Divergence.write(notes, Divergence.file(origin, archive), fork.getAsLong());
             notes.sync();
         }
     }
@@ -144,7 +161,9 @@ final class Lineage {
         inUse.add(archives.replica());
         var archived = archives.setAside();
         for (var each : archived) {
-            divergence(each).ifPresent(point -> dots.copied(point.of(), point.copy()));
+            for (var origin : origins(each)) {
+                divergence(origin).ifPresent(point -> dots.copied(point.of(), point.copy()));
+            }
             var log = log(each);
             if (log.isPresent() && !each.equals(archived.getFirst())) {
                 for (var successor : origins(each)) {

@@ -60,6 +60,7 @@ final class OriginReissue implements Closeable {
 
     private final CommonPast.Bounds common;
     private final Optional<Divergence> divergence;
+    private final List<Divergence> inherited;
     private final Optional<LostCluster> lostCluster;
 
     /// The replicas that may have reissued the updates before.
@@ -115,6 +116,7 @@ final class OriginReissue implements Closeable {
                 origin,
                 common);
         divergence = lineage.divergence(origin).map(point -> point.after(common.certain()));
+        inherited = lineage.inherited(origin);
         since = lineage.since(origin);
         archived = lineage.allOrigins();
         keys = log.keysSeen(origin, common.certain());
@@ -193,14 +195,17 @@ final class OriginReissue implements Closeable {
                         .map(point -> point.renamed(section))
                         .or(() -> lostCluster.map(lost -> lost.moved(section)))
                         .orElse(section);
+        for (var point : inherited) {
+            named = point.renamed(named);
+        }
+        var first = named.first();
         var changes =
                 named.payload()
                         .only(effect -> !Upgrade.isAnnouncement(effect.key()) || isCommand(effect))
                         .only(effect -> !effect.isRemark());
         var update = named.with(changes);
         var all = changes.effects().size();
-        var listed =
-                changes.only(it -> notes.lists(named.first().plus(it.offset()))).effects().size();
+        var listed = changes.only(it -> notes.lists(first.plus(it.offset()))).effects().size();
         var unsent = add(update, section.payload());
         if (all == 0) {
             unsent.close();
