@@ -71,6 +71,14 @@ public final class StateFetcher {
     /// In intervals. It grows, so that a broken disk does not keep the donors busy.
     private int pauseAfterDamage;
 
+    /// A donor whose latest states have not matched the members or the history here. That can last
+    /// as long as a partition, and each attempt costs a whole state.
+    ///
+    /// @param pause after the next such state, in intervals
+    private record Mismatch(ReplicaId donor, Instant notBefore, int pause) {}
+
+    private @Nullable Mismatch mismatch;
+
     /// The donor of the latest complete state.
     private Optional<ReplicaId> lastDonor = Optional.empty();
 
@@ -208,7 +216,10 @@ public final class StateFetcher {
 
     /// Begins to fetch the state of `donor`, unless another transfer is worth continuing.
     public void begin(ReplicaId donor) {
-        if (!context.takesStateOf(donor)) {
+        if (!context.takesStateOf(donor)
+                || mismatch != null
+                        && mismatch.donor.equals(donor)
+                        && now.isBefore(mismatch.notBefore)) {
             return;
         }
         var earlier = current;
@@ -504,6 +515,7 @@ public final class StateFetcher {
 
     /// Makes the file, unless it was dropped, the snapshot of the [Action.Adopt] that follows.
     public void keepFile() {
+        mismatch = null;
         releaseFile(new Action.KeepState());
     }
 
@@ -529,6 +541,22 @@ public final class StateFetcher {
             context.note("the state of %s is not merged: %s".formatted(current.donor, reason));
         }
         done();
+    }
+
+    /// The same for a state that does not match. Its donor is asked again after growing pauses.
+    public void discardMismatch() {
+        if (current != null) {
+            var pause =
+                    mismatch != null && mismatch.donor.equals(current.donor) ? mismatch.pause : 0;
+            var longest =
+                    StateRetries.rest(Duration.between(attemptBegan, now), limits.retryAfter());
+            mismatch =
+                    new Mismatch(
+                            current.donor,
+                            now.plus(intervals(pause)),
+                            Math.min(2 * pause + 1, longest));
+        }
+        discard("it does not match the members or the history here");
     }
 
     /// Ends the attempt because the state does not fit, and postpones the next one.

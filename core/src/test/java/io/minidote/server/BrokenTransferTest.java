@@ -103,10 +103,21 @@ class BrokenTransferTest extends TransferScenario {
     @Test
     void aStateThatContradictsItselfIsNotTaken() {
         var cluster = behind();
-        var a = cluster.machine("a");
-        var view = a.view;
+        var view = cluster.machine("a").view;
         var lie = new SavedState(1, view, Collections.emptyNavigableMap(), HybridTime.ZERO);
-        var chunks = StatesInMemory.pieces(lie, 1 << 20);
+        replaceStates(cluster, lie);
+        heal(cluster);
+        assertThat(cluster.machine("b").notes)
+                .contains("the state of a#1 contradicts itself and is not taken");
+        cluster.fate = List::of;
+        cluster.settle();
+        assertConverged(cluster);
+    }
+
+    /// Lets b get this state whenever it fetches that of a.
+    private static void replaceStates(Cluster cluster, SavedState other) {
+        var a = cluster.machine("a");
+        var chunks = StatesInMemory.pieces(other, 1 << 20);
         cluster.fate =
                 message -> {
                     if (!(message.content() instanceof PeerMessage.State state)) {
@@ -120,12 +131,36 @@ class BrokenTransferTest extends TransferScenario {
                             .map(told -> new Message("a", "b", told))
                             .toList();
                 };
-        heal(cluster);
-        assertThat(cluster.machine("b").notes)
-                .contains("the state of a#1 contradicts itself and is not taken");
-        cluster.fate = List::of;
+    }
+
+    @Test
+    void aStateThatDoesNotMatchIsFetchedAgainAfterGrowingPauses() {
+        var cluster = Cluster.running("a", "b", "c");
+        var a = cluster.machine("a");
+        var c = cluster.machine("c");
+        cluster.isolate("c");
+        c.update(add("cut off"));
+        c.prune();
         cluster.settle();
-        assertConverged(cluster);
+        a.forgetByForce("c");
+        cluster.settle();
+        cluster.cut("a", "b");
+        a.update(add("of a"));
+        a.prune();
+
+        replaceStates(cluster, c.saved);
+        mend(cluster);
+        for (var i = 0; i < 600; i++) {
+            cluster.pass(100);
+        }
+        assertThat(cluster.machine("b").notes)
+                .filteredOn(note -> note.contains("does not match the members"))
+                .hasSizeBetween(4, 8);
+        cluster.fate = List::of;
+        for (var i = 0; i < 320; i++) {
+            cluster.pass(100);
+        }
+        assertThat(cluster.machine("b").view.clock()).isEqualTo(a.view.clock());
     }
 
     @Test

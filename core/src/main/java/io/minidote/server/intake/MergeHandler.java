@@ -368,11 +368,11 @@ public final class MergeHandler {
     }
 
     private void discard(View theirs) {
-        exchange.fetcher()
-                .discard(
-                        data.delivered().covers(theirs.clock())
-                                ? "its updates have arrived meanwhile"
-                                : "it does not match the members or the history here");
+        if (data.delivered().covers(theirs.clock())) {
+            exchange.fetcher().discard("its updates have arrived meanwhile");
+        } else {
+            exchange.fetcher().discardMismatch();
+        }
     }
 
     private void endMerge(boolean dropsDraft) {
