@@ -45,6 +45,10 @@ public final class P8Available extends Checker {
     private final Set<ReplicaId> merging = new HashSet<>();
 
     private final Set<ReplicaId> thawed = new HashSet<>();
+
+    /// The nodes whose clock has been wrong.
+    private final Set<String> jumped = new HashSet<>();
+
     private final Map<ReplicaId, MemoryLimit> memory = new HashMap<>();
     private final Set<String> edges = new HashSet<>();
 
@@ -69,6 +73,8 @@ public final class P8Available extends Checker {
             case Event.BeganDrain(var at, _) -> draining.add(at);
             case Event.StateFileEnded(var at) -> merging.add(at);
             case Event.Thawed(var at, _) -> thawed.add(at);
+            case Event.ClockJumped(var at, _) -> jumped.add(at.name());
+            case Event.OnlyWrongClock(var node) -> jumped.add(node);
             case Event.RolledBack(var at) -> forgotten.add(at);
             case Event.EdgeAdded(var node) -> edges.add(node);
             case Event.Started(var at, var before, _, _) when edges.contains(at.name()) -> {
@@ -158,6 +164,7 @@ public final class P8Available extends Checker {
         return why.matches("merging the state of .* in place") && merging.contains(at)
                 || why.startsWith("catching up") && thawed.contains(at)
                 || why.equals(Input.Drain.REFUSAL) && draining.contains(at)
+                || why.endsWith("keys that only looked expired") && jumped.contains(at.name())
                 || why.equals(Move.HELD) && request.mayBeHeld();
     }
 
