@@ -17,10 +17,12 @@ import io.minidote.local.SlowLinks;
 import io.minidote.local.Surroundings;
 import io.minidote.node.Configuration;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -221,7 +223,7 @@ class ChangingNodesTest {
     /// Sends a Redis command to the HTTP port of n1.
     private CompletableFuture<HttpResponse<String>> command(HttpClient http, String line) {
         var uri = URI.create("http://127.0.0.1:%d/v1/commands".formatted(ports.get(3)));
-        var body = HttpRequest.BodyPublishers.ofString("{\"commands\":[\"%s\"]}".formatted(line));
+        var body = HttpRequest.BodyPublishers.ofString(body(line));
         return http.sendAsync(
                 HttpRequest.newBuilder(uri)
                         .header("Content-Type", "application/json")
@@ -229,6 +231,20 @@ class ChangingNodesTest {
                         .POST(body)
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+    }
+
+    /// Sends a request for each command at once. The last one ends the connection.
+    private static void post(Socket http, String first, String last) throws IOException {
+        var form =
+                "POST /v1/commands HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n%sContent-Length: %d\r\n\r\n%s";
+        var text =
+                form.formatted("", body(first).length(), body(first))
+                        + form.formatted("Connection: close\r\n", body(last).length(), body(last));
+        http.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String body(String command) {
+        return "{\"commands\":[\"%s\"]}".formatted(command);
     }
 
     @Test
@@ -246,8 +262,10 @@ class ChangingNodesTest {
             frozen.awaitServing(SOON);
             try (var writer = frozen.connect(SOON);
                     var reader = frozen.connect(SOON);
-                    var http = HttpClient.newHttpClient()) {
+                    var http = HttpClient.newHttpClient();
+                    var pipeline = new Socket("127.0.0.1", ports.get(3))) {
                 assertThat(command(http, "SET key first").join().statusCode()).isEqualTo(200);
+                pipeline.setSoTimeout((int) SOON.toMillis());
                 writer.call("SET", "key", "first");
                 reader.call("GET", "key");
                 Operator.signal("STOP", frozen);
@@ -259,6 +277,7 @@ class ChangingNodesTest {
                 }
                 var httpWrite = command(http, "SET key fourth");
                 var httpRead = command(http, "EXISTS key");
+                post(pipeline, "XREAD BLOCK 1500 STREAMS none $", "SET key fifth");
                 Thread.sleep(3_500); // the length of the freeze
                 try (var moved = other.connect()) {
                     setLate(moved, "key", "last");
@@ -270,6 +289,9 @@ class ChangingNodesTest {
                 assertThatIOException().isThrownBy(writer::receive);
                 assertThat(httpWrite.join().body()).contains("was frozen, and has not run");
                 assertThat(httpRead.join().body()).contains("\"integer\":1");
+                assertThat(pipeline.getInputStream().readAllBytes())
+                        .asString()
+                        .containsOnlyOnce("HTTP/1.1");
                 assertThat(reader.call("GETDEL", "key").text()).isEqualTo("last");
             }
         } finally {

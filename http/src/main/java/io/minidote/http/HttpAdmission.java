@@ -15,6 +15,9 @@ final class HttpAdmission {
     private final ReplicaAccess replica;
     private final long connectedAt = System.nanoTime();
 
+    /// The epoch in which the latest request was read; for the event loop.
+    private int received;
+
     /// The epoch in which the connection was last admitted.
     private volatile int admitted = -1;
 
@@ -28,11 +31,19 @@ final class HttpAdmission {
         this.replica = replica;
     }
 
-    /// Whether a request that is read now may have arrived while the process was frozen.
-    boolean hasJustFrozen() {
+    /// A request has been read.
+    ///
+    /// @return whether it may have arrived while the process was frozen
+    boolean received() {
         var failover = replica.failover();
-        var _ = failover.epoch(System.nanoTime()); // notices a stall
+        received = failover.epoch(System.nanoTime());
         return failover.hasJustFrozen(connectedAt - BACKLOG_NANOS);
+    }
+
+    /// Whether the process may have stood still since the latest request was read.
+    boolean wasInterrupted() {
+        var failover = replica.failover();
+        return failover.epoch(System.nanoTime()) != received && !failover.isDraining();
     }
 
     /// Returns when a request may run.

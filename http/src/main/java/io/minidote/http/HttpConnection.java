@@ -86,7 +86,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean refused;
     private boolean isHandedBack;
 
-    /// Whether the connection closes after the present reply.
+    /// Whether the connection closes after the present reply. After a freeze it does, because a
+    /// pipelined write from that time would be read too late to be recognised.
     private boolean isLast;
 
     private HttpConnection(HttpDoor door, Channel channel) {
@@ -112,7 +113,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                         new HttpServerCodec(
                                 new HttpDecoderConfig()
                                         .setMaxInitialLineLength(LONGEST_LINE)
-                                        .setMaxHeaderSize(LONGEST_HEADERS)))
+                                        .setMaxHeaderSize(LONGEST_HEADERS),
+                                // One read bounds a pipeline: the next follows its last reply.
+                                Integer.MAX_VALUE))
                 .addLast(connection.new Aggregator(limits.body()))
                 .addLast(new FlowControlHandler())
                 .addLast(connection);
@@ -173,8 +176,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         answering = true;
-        isLast |= isHandedBack || !HttpUtil.isKeepAlive(request);
         var call = call(request);
+        isLast |= isHandedBack || call.followsFreeze() || !HttpUtil.isKeepAlive(request);
         Thread.ofVirtual().name("http-request").start(() -> door.memory.run(() -> answer(call)));
     }
 
@@ -213,7 +216,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 request.headers().copy(),
                 request.content().retain(),
                 address(),
-                admission.hasJustFrozen(),
+                admission.received(),
                 Optional.empty());
     }
 
@@ -263,17 +266,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         var fitting = fitting(reply);
         untaken.waits(size(fitting));
         channel.eventLoop()
-                .execute(() ->
-                        write(fitting)
-                                .addListener(sent -> {
-                                    if (isLast || !sent.isSuccess()) {
-                                        var _ = channel.close();
-                                    } else {
-                                        answering = false;
-                                        arrival.answered();
-                                        channel.read();
-                                    }
-                                }));
+                .execute(() -> {
+                    isLast |= admission.wasInterrupted();
+                    var _ = write(fitting).addListener(sent -> sent(sent.isSuccess()));
+                });
+    }
+
+    private void sent(boolean isWhole) {
+        if (isLast || !isWhole) {
+            close();
+        } else {
+            answering = false;
+            arrival.answered();
+            channel.read();
+        }
     }
 
     /// The reply, or a problem if the reply is too long.

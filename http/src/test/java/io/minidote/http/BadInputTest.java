@@ -91,6 +91,19 @@ class BadInputTest {
     }
 
     @Test
+    void eachRequestOfALongPipelineIsAnswered() throws IOException {
+        var request = "GET /livez HTTP/1.1\r\nHost: localhost\r\n%s\r\n";
+        var pipeline =
+                request.formatted("").repeat(599) + request.formatted("Connection: close\r\n");
+        try (var socket = connect()) {
+            socket.getOutputStream().write(pipeline.getBytes(StandardCharsets.UTF_8));
+            var replies =
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(replies.split("HTTP/1.1 200", -1).length - 1).isEqualTo(600);
+        }
+    }
+
+    @Test
     void bodyThatNeverEndsIsCutOff() throws IOException {
         try (var socket = connect()) {
             var out = socket.getOutputStream();
