@@ -74,6 +74,8 @@ public final class Writer implements Issuer {
     }
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
+    private static final String HANDING_IN =
+            "this edge takes no writes while it is leaving, or changing to another grant";
 
     /// Never sent: the request is made again, with dots left to its parts.
     private static final Response NEEDS_PARTS = new Response.Refused("too long for one frame");
@@ -375,7 +377,7 @@ public final class Writer implements Issuer {
             }
         }
         if (life.isLeaving()) {
-            output.reply(id, new Response.Refused(LEAVING));
+            output.reply(id, new Response.Refused(settings.isEdge() ? HANDING_IN : LEAVING));
             return Optional.empty();
         }
         evictor.beforeRequest();
