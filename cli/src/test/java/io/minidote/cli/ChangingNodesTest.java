@@ -17,6 +17,7 @@ import io.minidote.local.SlowLinks;
 import io.minidote.local.Surroundings;
 import io.minidote.node.Configuration;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -263,7 +264,7 @@ class ChangingNodesTest {
             try (var writer = frozen.connect(SOON);
                     var reader = frozen.connect(SOON);
                     var http = HttpClient.newHttpClient();
-                    var pipeline = new Socket("127.0.0.1", ports.get(3))) {
+                    var pipeline = new Socket(InetAddress.getLoopbackAddress(), ports.get(3))) {
                 assertThat(command(http, "SET key first").join().statusCode()).isEqualTo(200);
                 pipeline.setSoTimeout((int) SOON.toMillis());
                 writer.call("SET", "key", "first");
