@@ -284,9 +284,16 @@ abstract class NearHandOvers extends NearClients {
             other.expect("[message, __redis__:invalidate, nil]");
             redirecting.check("EXISTS a" + i, ":0");
             writer.check("SET a%d 1".formatted(i), "+OK");
-            one.expect(">[invalidate, [a%d]]".formatted(i));
-            other.expect("[message, __redis__:invalidate, [a%d]]".formatted(i));
+            assertThat(nextKeys(one)).isEqualTo(">[invalidate, [a%d]]", i);
+            assertThat(nextKeys(other)).isEqualTo("[message, __redis__:invalidate, [a%d]]", i);
         }
+    }
+
+    /// A session gets a nil at each node that it reaches. A follower that has not heard of the
+    /// hand-over yet may send it to the old primary once more.
+    private static String nextKeys(InlineClient client) throws IOException {
+        var message = client.next();
+        return message.endsWith("nil]") ? client.next() : message;
     }
 
     @Test
