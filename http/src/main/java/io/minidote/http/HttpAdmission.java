@@ -16,7 +16,7 @@ final class HttpAdmission {
     private final long connectedAt = System.nanoTime();
 
     /// The epoch in which the latest request was read; for the event loop.
-    private int received;
+    private int readIn;
 
     /// The epoch in which the connection was last admitted.
     private volatile int admitted = -1;
@@ -36,14 +36,14 @@ final class HttpAdmission {
     /// @return whether it may have arrived while the process was frozen
     boolean received() {
         var failover = replica.failover();
-        received = failover.epoch(System.nanoTime());
+        readIn = failover.epoch(System.nanoTime());
         return failover.hasJustFrozen(connectedAt - BACKLOG_NANOS);
     }
 
     /// Whether the process may have stood still since the latest request was read.
     boolean wasInterrupted() {
         var failover = replica.failover();
-        return failover.epoch(System.nanoTime()) != received && !failover.isDraining();
+        return failover.epoch(System.nanoTime()) != readIn && !failover.isDraining();
     }
 
     /// Returns when a request may run.

@@ -114,7 +114,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                                 new HttpDecoderConfig()
                                         .setMaxInitialLineLength(LONGEST_LINE)
                                         .setMaxHeaderSize(LONGEST_HEADERS),
-                                // One read bounds a pipeline: the next follows its last reply.
+                                // No limit: the socket is not read while requests wait.
                                 Integer.MAX_VALUE))
                 .addLast(connection.new Aggregator(limits.body()))
                 .addLast(new FlowControlHandler())
