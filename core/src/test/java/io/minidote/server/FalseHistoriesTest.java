@@ -158,6 +158,22 @@ class FalseHistoriesTest extends EdgeScenario {
         assertThat(faults(a).forks()).extracting(Faults.Fork::peer).containsExactly(d.id);
     }
 
+    @Test
+    void aNodeWithUpdatesThatLackStableOnesMergesNoState() {
+        var d = admitThroughACopy();
+        a.prune();
+
+        lose(it -> it.from().equals("d") && it.content() instanceof PeerMessage.Updates);
+        cluster.heal("a", "d");
+        cluster.introduce("a", "d");
+        pass(15_000);
+
+        assertThat(d.replica.status().states().fetched()).isGreaterThan(1);
+        assertThat(elements(d)).containsExactly("copy0");
+        assertThat(faults(d).forks()).extracting(Faults.Fork::peer).containsExactly(a.id);
+        assertThat(a.startOver).isFalse();
+    }
+
     /// The hub b is restored behind own updates that are not stable, and writes.
     private void reuseDots(int original, int copy) {
         var restore = image(b);

@@ -68,14 +68,16 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
         return runs;
     }
 
-    /// The first entry of a restarted group may lack stable events, and no member could continue
-    /// the group without it.
     @Override
     public VectorClock mustHaveSeen(ReplicaId origin) {
-        return data.strong().origins().contains(origin)
-                        || !Capability.CHAINED_BATCHES.isIn(settings.release().level())
-                ? VectorClock.EMPTY
-                : knowledge.stable();
+        return followsStable(origin) ? knowledge.stable() : VectorClock.EMPTY;
+    }
+
+    /// Whether the new events of an origin must have seen the stable ones. The first entry of a
+    /// restarted group may lack them, and no member could continue the group without it.
+    public boolean followsStable(ReplicaId origin) {
+        return !data.strong().origins().contains(origin)
+                && Capability.CHAINED_BATCHES.isIn(settings.release().level());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.minidote.server.integrity;
 
 import io.minidote.base.Capability;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -21,6 +22,7 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.Times;
 import io.minidote.state.SavedState;
+import io.minidote.state.View;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,9 +45,10 @@ import java.util.function.Predicate;
 /// 4. Two peers compare the last run of each origin when they meet, and when the third rule has
 ///    refused a transaction. That shows whose history differs.
 ///
-/// A fetched state must pass the first two as well. After a violation the two peers are in
-/// _conflict_: they exchange no data, and tell each other so. An edge yields to its hub, and a hub
-/// to a majority. It then starts over, and reissues its writes. A tie needs an operator.
+/// A fetched state must pass the first two as well, and the data here must pass the first with the
+/// stable events of that state. After a violation the two peers are in _conflict_: they exchange no
+/// data, and tell each other so. An edge yields to its hub, and a hub to a majority. It then starts
+/// over, and reissues its writes. A tie needs an operator.
 ///
 /// The majority counts hubs by name, and without the origin. At a tie a hub yields to hubs that
 /// have never admitted it. Other ties need `rebuild`, which then waits for no confirmation: one
@@ -173,6 +176,7 @@ public final class FalseHistories {
                 inbox.drop(origin); // they would continue the state's events
             }
         }
+        missingStableOf(theirs.view()).ifPresent(at -> found(donor, at, Proof.UNSEEN_STABLE));
         return !conflicts.contains(donor);
     }
 
@@ -184,21 +188,42 @@ public final class FalseHistories {
         return originRuns.contradicts(origin, counter, runs.markAt(counter));
     }
 
-    private static RunRecords records(SavedState theirs, ReplicaId origin) {
-        return new RunRecords(theirs.view().read(RunRecords.key(origin)));
+    /// Whether a state shows that an origin's events beyond those here lack stable ones.
+    private boolean lacksStable(SavedState theirs, ReplicaId origin) {
+        return !data.membership().retired().containsKey(origin)
+                && lack(
+                        originRuns.mustHaveSeen(origin),
+                        theirs.heads().getOrDefault(origin, Head.START),
+                        new RunRecords(theirs.view().read(RunRecords.key(origin))),
+                        delivered(origin));
     }
 
-    /// Whether a state shows that an origin's events beyond those here lack stable ones. It has the
+    /// An event here that a state has not, and that was made without the stable events of that
+    /// state. The state has dropped their traces, so a merge would undo their removals.
+    ///
+    /// The events of a forgotten origin may lie beyond its cut. That has its own remedy.
+    private Optional<Dot> missingStableOf(View theirs) {
+        var together = data.membership().merge(theirs.membership());
+        return data.delivered().replicas().stream()
+                .filter(origin ->
+                        delivered(origin) > theirs.clock().get(origin)
+                                && !together.isForgotten(origin)
+                                && originRuns.followsStable(origin)
+                                && (origin.equals(self) || !together.isScoped(self))
+                                && lack(
+                                        theirs.stable(),
+                                        data.head(origin),
+                                        new RunRecords(data.get(RunRecords.key(origin))),
+                                        theirs.clock().get(origin)))
+                .min(Comparator.comparing(origin -> !theirs.membership().contains(origin)))
+                .map(origin -> new Dot(origin, theirs.clock().get(origin) + 1));
+    }
+
+    /// Whether the events of an origin behind the `common` ones lack stable ones. Data has the
     /// dependencies of the last event, and their number for the first event of each run.
-    private boolean lacksStable(SavedState theirs, ReplicaId origin) {
-        var stable = originRuns.mustHaveSeen(origin);
-        var head = theirs.heads().get(origin);
-        return !data.membership().retired().containsKey(origin)
-                && (head != null && !head.after().isEmpty() && !head.after().covers(stable)
-                        || records(theirs, origin)
-                                        .eventsAtRunAfter(delivered(origin))
-                                        .orElse(Long.MAX_VALUE)
-                                < stable.total());
+    private static boolean lack(VectorClock stable, Head last, RunRecords runs, long common) {
+        return !last.after().isEmpty() && !last.after().covers(stable)
+                || runs.eventsAtRunAfter(common).orElse(Long.MAX_VALUE) < stable.total();
     }
 
     // --- the comparison of two peers

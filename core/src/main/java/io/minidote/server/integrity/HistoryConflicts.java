@@ -23,7 +23,7 @@ public final class HistoryConflicts {
         OTHER_DATA,
         /// The peer has sent an update that continues another run.
         OTHER_RUN,
-        /// The peer has sent an update that has not seen the stable events.
+        /// An update of one side has not seen the stable events of the other.
         UNSEEN_STABLE
     }
 
