@@ -102,9 +102,13 @@ public final class NewNames {
     }
 
     /// Records the created and removed strings of a map, unless the map is new itself.
+    ///
+    /// @param isOnly whether no other effect lies between the two states. Only then do their sizes
+    ///   tell what the effect has done
     void noteFields(
             Key<?, ?, ?> key,
             RecursiveResetMap.Effect effect,
+            boolean isOnly,
             RecursiveResetMap before,
             RecursiveResetMap after) {
         if (effect instanceof RecursiveResetMap.Effect.Clear
@@ -117,11 +121,12 @@ public final class NewNames {
             return; // it removes no field, and none of its fields counts as new
         }
         var replaces =
-                before.hasAsMany(after)
+                isOnly
+                        && before.hasAsMany(after)
                         && (effect instanceof RecursiveResetMap.Effect.Update
                                 || effect instanceof RecursiveResetMap.Effect.Assign);
         if (before != RecursiveResetMap.EMPTY && !replaces) {
-            noteFields(key, effect.strings(), before, after);
+            noteFields(key, effect.strings(), isOnly, before, after);
         }
     }
 
@@ -136,12 +141,13 @@ public final class NewNames {
     void noteFields(
             Key<?, ?, ?> key,
             List<Bytes> strings,
+            boolean isOnly,
             RecursiveResetMap before,
             RecursiveResetMap after) {
         if (has(name(Location.of(key)))) {
             return;
         }
-        var areAllNew = after.hasMoreStrings(before, strings.size());
+        var areAllNew = isOnly && after.hasMoreStrings(before, strings.size());
         for (var string : strings) {
             var was = !areAllNew && before.holdsString(string);
             var is = areAllNew || after.holdsString(string);

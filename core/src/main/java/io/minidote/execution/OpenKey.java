@@ -47,8 +47,10 @@ public final class OpenKey {
         }
 
         private void noteFields(WorkingState state) {
-            for (var placed : draft.effects()) {
-                state.noteFields(key, placed.effect(), draft.newest(), draft.state());
+            var effects = draft.effects();
+            for (var placed : effects) {
+                state.noteFields(
+                        key, placed.effect(), effects.size() == 1, draft.newest(), draft.state());
             }
         }
 

@@ -328,9 +328,16 @@ public final class WorkingState implements BaseState {
         return membership.joins().size() == 1 && strong().group().isEmpty();
     }
 
-    void noteFields(Key<?, ?, ?> key, Object effect, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
+    /// @param isOnly whether no other effect lies between the two states
+    void noteFields(
+            Key<?, ?, ?> key,
+            Object effect,
+            boolean isOnly,
+            Crdt<?, ?, ?> before,
+            Crdt<?, ?, ?> after) {
         if (effect instanceof RecursiveResetMap.Effect change && !isAlone()) {
-            newNames.noteFields(key, change, (RecursiveResetMap) before, (RecursiveResetMap) after);
+            newNames.noteFields(
+                    key, change, isOnly, (RecursiveResetMap) before, (RecursiveResetMap) after);
         }
     }
 
@@ -505,7 +512,7 @@ public final class WorkingState implements BaseState {
                 lostWrites,
                 (key, reset, before, after) -> {
                     changed.add(key, false);
-                    noteFields(key, reset, before, after);
+                    noteFields(key, reset, true, before, after);
                 });
     }
 
@@ -518,7 +525,7 @@ public final class WorkingState implements BaseState {
         }
         var before = slot.get(type);
         var after = before.apply(effect.effect(), stamp);
-        noteFields(effect.key(), effect.effect(), before, after);
+        noteFields(effect.key(), effect.effect(), true, before, after);
 
         lostWrites.ifPresent(noted -> noted.applied(effect.key(), effect.effect(), before, after));
         if (effect.effect() instanceof RecursiveResetMap.Effect.Remove removal
@@ -702,7 +709,7 @@ public final class WorkingState implements BaseState {
                 if (rest.hiddenTraces() < map.hiddenTraces()) {
                     newNames.noteUnnamedFields(key);
                 }
-                newNames.noteFields(key, map.stringsAwaiting(known), map, rest);
+                newNames.noteFields(key, map.stringsAwaiting(known), false, map, rest);
             }
             put(key, after);
         }

@@ -387,6 +387,23 @@ class ExpiringFieldsTest {
         healsTo("h=3", life);
     }
 
+    @Test
+    void anOldFieldWaitsForASilentMemberAlthoughItsTransactionHasAddedAnother() {
+        a.update(set("old", "1"));
+        pass(500);
+        part();
+        pass(5_000);
+        a.update(set("old", "2"), set("new", "3"));
+        a.update(expireIn("old", 1_000), remove("new"));
+        c.update(expireIn("old", 1_000_000));
+        pass(20_000);
+
+        cluster.cut.clear();
+        pass(5_000);
+
+        everybodySees("old=2");
+    }
+
     /// The others notice at once that c is gone.
     private void part() {
         cluster.isolate("c");
