@@ -197,6 +197,25 @@ class FalseHistoriesTest extends EdgeScenario {
         assertThat(elements(a)).containsExactly("original0", "original1", "original2");
     }
 
+    @Test
+    void reportsOfTheOriginalsUpdatesMakeNoUpdateOfACopyStable() {
+        var restore = image(b);
+        var common = b.view.clock().get(b.id);
+        write(b, "original", 3);
+        pass(1_000);
+        cluster.isolate("b");
+        restore.run();
+        pass(4_000);
+        write(b, "copy", 9);
+
+        loseComparisons();
+        cluster.cut.clear();
+        pass(3_000);
+
+        assertThat(b.startOver).isFalse();
+        assertThat(b.replica.status().stable().get(b.id)).isLessThanOrEqualTo(common);
+    }
+
     /// The hub a has the updates of b's original, and c has those of its copy.
     private void reachDifferentMembers(int original, int copy) {
         var restore = image(b);

@@ -63,6 +63,13 @@ public final class OwnHistory {
                                         && !peers.isJoining(peer));
     }
 
+    /// Whether the reports that a peer sends may count for stability. Before the comparison, their
+    /// number of this replica's events may stand for those of its original.
+    public boolean believes(ReplicaId peer, VectorClock reported) {
+        return !conflicts.contains(peer)
+                && (reported.get(self) <= knowledge.stable().get(self) || !compares(peer));
+    }
+
     /// This replica's own runs.
     public RunHistory runs() {
         return RunHistory.read(data.get(RunHistory.key(self)).value());

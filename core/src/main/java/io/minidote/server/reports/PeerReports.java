@@ -162,7 +162,9 @@ public final class PeerReports {
         contactReports =
                 new ContactReports(
                         settings, peers, time, knowledge, data, exchange, output, clocks);
-        relayed = new RelayedReports(self, peers, time, knowledge, data, exchange, output, visits);
+        relayed =
+                new RelayedReports(
+                        self, peers, time, knowledge, data, exchange, output, history, visits);
         stored = new StoredReports(self, life, peers, knowledge, data, output);
     }
 
@@ -372,7 +374,9 @@ public final class PeerReports {
     }
 
     public void received(ReplicaId from, PeerMessage.Contacts contacts) {
-        contactReports.received(from, contacts);
+        if (history.believes(from, contacts.clock())) {
+            contactReports.received(from, contacts);
+        }
     }
 
     // --- reports of the clock
@@ -526,7 +530,7 @@ public final class PeerReports {
         if (routing.isEmpty()) {
             uplinks.greetSoon(from.name());
         }
-        if (data.membership().contains(from)) {
+        if (data.membership().contains(from) && history.believes(from, report.clock())) {
             knowledge.report(
                     from,
                     new Stability.Report(report.clock(), report.floor(), report.time()),

@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.server.data.Contents;
 import io.minidote.server.data.ReplicaOutput;
 import io.minidote.server.exchange.Transfers;
+import io.minidote.server.integrity.OwnHistory;
 import io.minidote.server.knowledge.Knowledge;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.peers.Silence;
@@ -42,6 +43,7 @@ final class RelayedReports {
     private final Contents data;
     private final Transfers exchange;
     private final ReplicaOutput output;
+    private final OwnHistory history;
     private final EdgeVisits visits;
 
     /// The time of the latest answer about such members, for each peer that is reached since then.
@@ -60,7 +62,9 @@ final class RelayedReports {
             Contents data,
             Transfers exchange,
             ReplicaOutput output,
+            OwnHistory history,
             EdgeVisits visits) {
+        this.history = history;
         this.visits = visits;
         this.self = self;
         this.peers = peers;
@@ -180,6 +184,7 @@ final class RelayedReports {
                     && (!isConfined || membership.counts(from, member))
                     && membership.contains(member)
                     && !member.equals(self)
+                    && history.believes(from, report.clock())
                     && report.clock().covers(report.floor())
                     && membership.cutOff(report.clock()).isEmpty()
                     && !data.isCutOff(report.clock())) {
