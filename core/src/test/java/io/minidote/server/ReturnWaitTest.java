@@ -10,6 +10,7 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
+import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Machine;
@@ -129,6 +130,8 @@ class ReturnWaitTest extends RemovalScenario {
         cluster.pass(7_000);
         cluster.settle();
         assertThat(next.update(increment(1))).isInstanceOf(Response.Loading.class);
+        assertThat(next.ask(id -> new Input.Commit(id, 1, Change.all(List.of(increment(1))))))
+                .isInstanceOf(Response.Loading.class);
         assertThat(next.ask(id -> new Input.Leave(id, cluster.now.plusSeconds(1))))
                 .isInstanceOf(Response.Loading.class);
 

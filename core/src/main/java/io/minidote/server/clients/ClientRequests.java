@@ -313,7 +313,7 @@ public final class ClientRequests {
             return;
         }
         var transaction = open.remove(commit.transaction());
-        if (!life.may(Work.SERVE)) {
+        if (!life.may(Work.SERVE) || transaction == null && !life.may(Work.TAKE_REQUESTS)) {
             output.reply(commit.id(), life.loading());
         } else if (transaction != null) {
             writer.commit(commit, transaction.view());
