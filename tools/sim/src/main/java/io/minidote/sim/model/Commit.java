@@ -31,6 +31,10 @@ final class Commit {
     /// The same for the data of its replica, which an interactive transaction may not have seen.
     final BitSet delivered;
 
+    /// Orders it among the edits of equal rank. An imagined commit has the dot of its original
+    /// here.
+    Dot madeAs;
+
     /// Who has made it, for messages.
     String author = "its replica";
 
@@ -63,6 +67,7 @@ final class Commit {
     Commit(int number, Dot first, Dot last, HybridTime time, BitSet seen, BitSet delivered) {
         this.number = number;
         this.first = first;
+        madeAs = first;
         this.last = last;
         this.time = time;
         past = seen;

@@ -79,6 +79,7 @@ record Reissues(Commits commits) {
         var late = commits.imagined(reissue.first, original.time, seen);
         late.author = "the original";
         late.level = original.level;
+        late.madeAs = original.first;
         for (var i = without.nextClearBit(0);
                 i < original.changes.size();
                 i = without.nextClearBit(i + 1)) {

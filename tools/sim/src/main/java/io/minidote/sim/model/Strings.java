@@ -85,7 +85,8 @@ final class Strings {
                                                 ? Objects.requireNonNull(
                                                         ranks.get(it.commit().number))
                                                 : ((Ranked) it.operation()).rank)
-                                .thenComparing(Update.BY_DOT))
+                                .thenComparing(it -> it.commit().madeAs)
+                                .thenComparingInt(Update::index))
                 .toList();
     }
 
