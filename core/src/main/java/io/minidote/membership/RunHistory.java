@@ -2,12 +2,15 @@ package io.minidote.membership;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /// The latest runs of one replica. A run lasts from one start of its node to the next.
@@ -32,6 +35,11 @@ public record RunHistory(List<Run> runs) {
 
     public static final int MOST = 16;
 
+    /// The dots of an announcement: one for the list, and one for its [record][RunRecords].
+    public static final int DOTS = 2;
+
+    private static final String PREFIX = "runs of ";
+
     /// The mark of a replica's first run, which it does not announce.
     public static final int FIRST_RUN = 1;
 
@@ -50,12 +58,30 @@ public record RunHistory(List<Run> runs) {
                     LastWriterWinsRegister.Operation,
                     LastWriterWinsRegister.Operation>
             key(ReplicaId replica) {
-        return new Key<>(
-                Upgrade.BUCKET, Bytes.of("runs of " + replica), LastWriterWinsRegister.TYPE);
+        return new Key<>(Upgrade.BUCKET, Bytes.of(PREFIX + replica), LastWriterWinsRegister.TYPE);
     }
 
     public static boolean isKey(Key<?, ?, ?> key, ReplicaId replica) {
         return Upgrade.isAnnouncement(key) && key.equals(key(replica));
+    }
+
+    /// The replica whose list has this key.
+    static Optional<ReplicaId> originOf(Key<?, ?, ?> key) {
+        return Upgrade.isAnnouncement(key) && key.key().text().startsWith(PREFIX)
+                ? ReplicaId.parse(key.key().text().substring(PREFIX.length()))
+                : Optional.empty();
+    }
+
+    /// The list of its origin, if a transaction begins a run.
+    public static Optional<RunHistory> announcedBy(Tagged<Transaction> tagged) {
+        var effects = tagged.payload().effects();
+        return tagged.dots() <= DOTS
+                        && !effects.isEmpty()
+                        && effects.getFirst().effect()
+                                instanceof LastWriterWinsRegister.Operation.Assign assign
+                        && isKey(effects.getFirst().key(), tagged.first().replica())
+                ? Optional.of(read(assign.value()))
+                : Optional.empty();
     }
 
     /// Reads the result of [#text]; no runs if it is malformed.

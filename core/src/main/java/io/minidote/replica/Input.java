@@ -11,6 +11,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
+import io.minidote.membership.ArchivedRuns;
 import io.minidote.membership.Bans;
 import io.minidote.scope.EdgeScope;
 import io.minidote.state.ArchivedKeys;
@@ -262,7 +263,12 @@ public sealed interface Input {
     ///
     /// @param dots has all earlier reissues of this node, and gets the new ones
     /// @param keys the state that the first update had seen; it follows the passed updates
-    record Reissue(CallId id, List<UnsentUpdate> updates, ReissuedDots dots, ArchivedKeys keys)
+    record Reissue(
+            CallId id,
+            List<UnsentUpdate> updates,
+            ReissuedDots dots,
+            ArchivedKeys keys,
+            ArchivedRuns runs)
             implements Request {
 
         public Reissue {

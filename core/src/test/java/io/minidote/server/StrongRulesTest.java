@@ -13,6 +13,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.eviction.EvictionPolicy;
+import io.minidote.membership.ArchivedRuns;
 import io.minidote.membership.MemberSites;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
@@ -332,7 +333,9 @@ class StrongRulesTest extends StrongScenario {
                         write);
         var unsent = List.of(new UnsentUpdate(update, write, List.of()));
         var id = new Cluster.Asked("reissue");
-        a.step(new Input.Reissue(id, unsent, new ReissuedDots(), new ArchivedKeys()));
+        a.step(
+                new Input.Reissue(
+                        id, unsent, new ReissuedDots(), new ArchivedKeys(), new ArchivedRuns()));
         var result = (ReissueResult) ((Response.Updated) a.replies.get(id)).result();
         assertEquals(0, result.passed());
         assertTrue(result.remarks().getFirst().isListed());

@@ -8,6 +8,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
+import io.minidote.membership.ArchivedRuns;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReissueResult;
 import io.minidote.replica.Response;
@@ -86,7 +87,8 @@ final class Successor {
         updates.forEach(it -> left.add(new UnsentUpdate(it, it.payload(), List.of(since))));
         while (true) {
             requests++;
-            var response = machine.ask(id -> new Input.Reissue(id, left, dots, keys));
+            var response =
+                    machine.ask(id -> new Input.Reissue(id, left, dots, keys, new ArchivedRuns()));
             if (!(response
                     instanceof Response.Updated(_, ReissueResult(var passed, var remarks)))) {
                 return response;

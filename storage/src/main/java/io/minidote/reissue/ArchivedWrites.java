@@ -63,8 +63,8 @@ public final class ArchivedWrites {
         var archive = storage.prepareNotes();
         archive.deleteIfPresent(FILE);
         if (ending.common().isPresent()) {
-            var file = Divergence.file(storage.replica(), storage.replica());
-            Divergence.write(archive, file, ending.common().getAsLong());
+            var file = DivergenceFile.name(storage.replica(), storage.replica());
+            DivergenceFile.write(archive, file, ending.common().getAsLong());
         }
         var writes = ending.writes();
         if (writes.isPresent()) {

@@ -9,6 +9,7 @@ import io.minidote.state.View;
 import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.Archives;
 import io.minidote.storage.OperationLog;
+import io.minidote.transaction.Divergence;
 import io.minidote.transaction.ReissuedDots;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,8 +74,8 @@ final class Lineage {
         }
         var since = since(origin);
         var next = since.isEmpty() ? archives.replica() : since.getFirst();
-        return Divergence.read(
-                archives.notesOn(archive), Divergence.file(origin, archive), origin, next);
+        return DivergenceFile.read(
+                archives.notesOn(archive), DivergenceFile.name(origin, archive), origin, next);
     }
 
     /// The forks of the replicas on whose data `origin` has continued.
@@ -147,7 +148,7 @@ final class Lineage {
         var fork = past.fork(theirs, view.membership());
         if (fork.isPresent()) {
             var notes = archives.notesOn(archive);
-            Divergence.write(notes, Divergence.file(origin, archive), fork.getAsLong());
+            DivergenceFile.write(notes, DivergenceFile.name(origin, archive), fork.getAsLong());
             notes.sync();
         }
     }

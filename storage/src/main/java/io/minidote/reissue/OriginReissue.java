@@ -5,6 +5,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Key;
+import io.minidote.membership.ArchivedRuns;
 import io.minidote.membership.Bans;
 import io.minidote.membership.CommonPast;
 import io.minidote.membership.LevelHold;
@@ -17,6 +18,7 @@ import io.minidote.state.Move;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.storage.ArchivedLog;
+import io.minidote.transaction.Divergence;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Sections;
@@ -74,6 +76,8 @@ final class OriginReissue implements Closeable {
 
     private final ReissuedDots dots;
 
+    private final ArchivedRuns runs;
+
     private final ArchivedLog.Cursor cursor;
 
     /// The updates that are read and not passed, in the order of the log: the batch, the other
@@ -120,6 +124,7 @@ final class OriginReissue implements Closeable {
         since = lineage.since(origin);
         archived = lineage.allOrigins();
         keys = log.keysSeen(origin, common.certain());
+        runs = keys.isEmpty() ? new ArchivedRuns() : log.runs();
         cursor = log.open(origin);
     }
 
@@ -132,7 +137,7 @@ final class OriginReissue implements Closeable {
         }
         return batch.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Return.Step.Reissue(batch, dots, keys, longestFrame));
+                : Optional.of(new Return.Step.Reissue(batch, dots, keys, runs, longestFrame));
     }
 
     /// A full batch ends at once, so that a large update is not kept while the next is read.

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.minidote.base.Invariant;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.ArchivedRuns;
 import io.minidote.membership.CommonPast;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -59,11 +60,15 @@ public final class Return implements ArchivedWrites.Reissuer, Closeable {
         ///
         /// @param longestFrame the bytes of the largest update
         record Reissue(
-                List<UnsentUpdate> updates, ReissuedDots dots, ArchivedKeys keys, int longestFrame)
+                List<UnsentUpdate> updates,
+                ReissuedDots dots,
+                ArchivedKeys keys,
+                ArchivedRuns runs,
+                int longestFrame)
                 implements Step {
 
             public Input.Request request(CallId id) {
-                return new Input.Reissue(id, updates, dots, keys);
+                return new Input.Reissue(id, updates, dots, keys, runs);
             }
         }
 

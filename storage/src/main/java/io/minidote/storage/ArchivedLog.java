@@ -13,6 +13,8 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
+import io.minidote.membership.ArchivedRuns;
+import io.minidote.membership.RunHistory;
 import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Objects;
 import io.minidote.transaction.ReissuedDots;
@@ -23,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -178,13 +181,34 @@ public final class ArchivedLog {
                         replay.addShared(tagged.payload());
                     }
                 };
+        readFrames(each);
+        return keys;
+    }
+
+    /// Reads the runs of all origins. The newest snapshot has those that a merged state has
+    /// brought.
+    public ArchivedRuns runs() throws IOException {
+        var runs = new ArchivedRuns();
+        var saved =
+                readFirstOf(snapshots.list().reversed(), _ -> it -> runs.add(it.key(), it.state()));
+        readFrames(frame -> {
+            if (!saved.contains(frame.first())
+                    && frame.dots() <= RunHistory.DOTS
+                    && FrameCodec.readAlone(frame)
+                            instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
+                runs.add(tagged);
+            }
+        });
+        return runs;
+    }
+
+    private void readFrames(Consumer<Frame> each) throws IOException {
         var recovery = new Recovery(log, 0, each, Progress.SILENT);
         try {
             recovery.read();
         } finally {
             Segments.close(recovery.segments());
         }
-        return keys;
     }
 
     /// Returns the clock of the snapshot, which is empty if there is no undamaged one.
@@ -192,7 +216,13 @@ public final class ArchivedLog {
     /// @param each gives the consumer of the objects, for that clock
     public VectorClock readOldestSnapshot(
             Function<VectorClock, Consumer<Objects.Entry<?, ?, ?>>> each) throws IOException {
-        for (var name : snapshots.list()) {
+        return readFirstOf(snapshots.list(), each);
+    }
+
+    private VectorClock readFirstOf(
+            List<String> names, Function<VectorClock, Consumer<Objects.Entry<?, ?, ?>>> each)
+            throws IOException {
+        for (var name : names) {
             if (SnapshotFormat.isFileName(name)) {
                 var stored = new StoredSnapshot(snapshots, name, SnapshotFormat.logIndex(name));
                 try {

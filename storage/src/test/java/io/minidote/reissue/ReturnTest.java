@@ -19,6 +19,7 @@ import io.minidote.storage.LogOptions;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
 import io.minidote.storage.SyncMode;
+import io.minidote.transaction.Divergence;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

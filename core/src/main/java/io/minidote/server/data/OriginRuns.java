@@ -6,7 +6,6 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.RunRecords;
 import io.minidote.replica.Settings;
@@ -14,7 +13,6 @@ import io.minidote.server.knowledge.Known;
 import io.minidote.transaction.Transaction;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +61,7 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
         var runs =
                 RunRecords.runs(data.get(RunRecords.key(origin)), data.get(RunHistory.key(origin)));
         for (var waiting : data.broadcast.waitingOf(origin)) {
-            runs = announced(waiting).map(runs::and).orElse(runs);
+            runs = RunHistory.announcedBy(waiting).map(runs::and).orElse(runs);
         }
         return runs;
     }
@@ -142,7 +140,7 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
 
     @Override
     public void taken(Tagged<Transaction> tagged) {
-        if (!cache.isEmpty() && announced(tagged).isPresent()) {
+        if (!cache.isEmpty() && RunHistory.announcedBy(tagged).isPresent()) {
             moved(tagged.first().replica());
         }
     }
@@ -150,16 +148,5 @@ public final class OriginRuns implements CausalBroadcast.History<Transaction> {
     @Override
     public void moved(ReplicaId origin) {
         cache.remove(origin);
-    }
-
-    private static Optional<RunHistory> announced(Tagged<Transaction> tagged) {
-        var effects = tagged.payload().effects();
-        return tagged.dots() <= 2
-                        && !effects.isEmpty()
-                        && effects.getFirst().effect()
-                                instanceof LastWriterWinsRegister.Operation.Assign assign
-                        && RunHistory.isKey(effects.getFirst().key(), tagged.first().replica())
-                ? Optional.of(RunHistory.read(assign.value()))
-                : Optional.empty();
     }
 }

@@ -57,6 +57,6 @@ public final class RunAnnouncement implements Duty {
                         List.of(
                                 new Effect<>(0, RunHistory.key(self), assign),
                                 new Effect<>(1, RunRecords.key(self), add)));
-        return new Due(announcement, 2, identityCheck::runAnnounced);
+        return new Due(announcement, RunHistory.DOTS, identityCheck::runAnnounced);
     }
 }

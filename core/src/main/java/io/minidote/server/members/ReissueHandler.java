@@ -10,6 +10,7 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.execution.ReissueDraft;
+import io.minidote.membership.RunHistory;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReissueResult;
 import io.minidote.replica.ReissueResult.Remark;
@@ -26,6 +27,7 @@ import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
 import io.minidote.state.SealedAnswer;
+import io.minidote.transaction.Divergence;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
@@ -70,6 +72,9 @@ final class ReissueHandler {
     private final Evictor evictor;
     private final ReissueFloor floor;
 
+    /// Those of other nodes, for the present request.
+    private List<Divergence> divergences = List.of();
+
     ReissueHandler(
             ReplicaId self,
             LifeState life,
@@ -96,6 +101,7 @@ final class ReissueHandler {
             output.reply(request.id(), life.loading());
             return;
         }
+        divergences = request.runs().divergences(self.name(), data.delivered(), this::runsOf);
         var updates = request.updates();
         var replay = new ArchiveReplay(request.keys());
         var passed = 0;
@@ -122,6 +128,10 @@ final class ReissueHandler {
                         ? preview(request, first, updates.subList(passed + 1, updates.size()))
                         : List.<Remark>of();
         writer.replyUpdated(request.id(), new ReissueResult(passed, remarks));
+    }
+
+    private RunHistory runsOf(ReplicaId origin) {
+        return RunHistory.read(data.get(RunHistory.key(origin)).value());
     }
 
     private boolean isMissing(UnsentUpdate unsent) {
@@ -234,6 +244,12 @@ final class ReissueHandler {
     private ReissueDraft draft(
             UnsentUpdate unsent, Dot first, ReissuedDots dots, ArchivedKeys keys) {
         var update = unsent.update();
+        for (var point : divergences) {
+            if (update.after().get(point.of()) > point.common()) {
+                dots.copied(point.of(), point.copy());
+                update = point.renamed(update);
+            }
+        }
         return new ReissueDraft(
                 writer.basis(),
                 isAnswered(update) ? update.with(update.payload().only(_ -> false)) : update,

@@ -77,7 +77,8 @@ class BrokenMembersTest {
                                                                                 Again.AGAIN,
                                                                                 List.of(twin),
                                                                                 request.dots(),
-                                                                                request.keys())));
+                                                                                request.keys(),
+                                                                                request.runs())));
                                             }
                                         }
                                         return super.step(doubled).stream()
@@ -114,12 +115,13 @@ class BrokenMembersTest {
                                                         var id,
                                                         var updates,
                                                         var dots,
-                                                        var keys)) {
+                                                        var keys,
+                                                        var runs)) {
                                             var parts =
                                                     updates.stream()
                                                             .map(BrokenMembersTest::withoutMark)
                                                             .toList();
-                                            return new Input.Reissue(id, parts, dots, keys);
+                                            return new Input.Reissue(id, parts, dots, keys, runs);
                                         }
                                         return input;
                                     }
@@ -196,7 +198,7 @@ class BrokenMembersTest {
                                         for (var input : inputs) {
                                             if (input
                                                     instanceof
-                                                    Input.Reissue(var id, var updates, _, _)) {
+                                                    Input.Reissue(var id, var updates, _, _, _)) {
                                                 answers.add(
                                                         new Action.Reply(
                                                                 id,
