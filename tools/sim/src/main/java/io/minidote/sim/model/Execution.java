@@ -75,7 +75,16 @@ public record Execution(
                 .filter(step -> !step.changesLife())
                 .forEach(step -> last.put(step.location(), step));
         return !logged.stream().allMatch(Removals::needsNoClient)
-                || last.values().stream().allMatch(step -> isLogged(step, logged));
+                || last.values().stream().allMatch(step -> isLogged(step, logged))
+                        && logged.stream().noneMatch(this::removesWhatOnlyGetsALife);
+    }
+
+    /// Another leader may have removed the content for expired, at the same dot.
+    private boolean removesWhatOnlyGetsALife(Effect<?, ?, ?> logged) {
+        return logged.key().type() != Expiry.TYPE
+                && steps.stream()
+                        .filter(step -> step.location().equals(Location.of(logged.key())))
+                        .allMatch(step -> step.key.type() == Expiry.TYPE && step.sawContent());
     }
 
     /// A life alone changes nothing at a key without objects.
