@@ -58,6 +58,10 @@ final class SimulatedNode {
     private final DriftingClock clock;
     private final long freshCluster;
     private long starts;
+
+    /// The starts after a merge in place. They continue a process.
+    private long merges;
+
     private final long salt;
     private final Retention retention;
     private MemoryLimit memory;
@@ -169,9 +173,9 @@ final class SimulatedNode {
     }
 
     /// With [Feature#TABLES], two starts in three keep the objects in tables and poison freed
-    /// memory.
+    /// memory. A merge in place changes nothing: the replica remembers which states were too heavy.
     Layout layout() {
-        return run.has(Feature.TABLES) && new Chance(salt + starts).percent(67)
+        return run.has(Feature.TABLES) && new Chance(salt + starts - merges).percent(67)
                 ? Layout.TINY
                 : Layout.VALUES;
     }
@@ -435,6 +439,7 @@ final class SimulatedNode {
             ended.close();
         } else {
             life.merged(ended.merge(life.takeMerge().orElseThrow()));
+            merges++;
         }
         stop();
         disk().restart();
