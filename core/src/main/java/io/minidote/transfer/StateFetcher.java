@@ -50,6 +50,7 @@ public final class StateFetcher {
     private final MemoryLimit memory;
     private final Layout layout;
     private final TransferContext context;
+    private final FetchPauses pauses;
     private @Nullable Fetch current;
 
     /// A state that did not fit. It lapses when its updates have arrived as frames, or its donor is
@@ -68,17 +69,6 @@ public final class StateFetcher {
     /// A slow donor is silent, too. So this number doubles with each attempt that it ends.
     private int tolerance = FIRST_TOLERANCE;
 
-    /// In intervals. It grows, so that a broken disk does not keep the donors busy.
-    private int pauseAfterDamage;
-
-    /// A donor whose latest states have not matched the members or the history here. That can last
-    /// as long as a partition, and each attempt costs a whole state.
-    ///
-    /// @param pause after the next such state, in intervals
-    private record Mismatch(ReplicaId donor, Instant notBefore, int pause) {}
-
-    private @Nullable Mismatch mismatch;
-
     /// The donor of the latest complete state.
     private Optional<ReplicaId> lastDonor = Optional.empty();
 
@@ -87,9 +77,6 @@ public final class StateFetcher {
     private long bytes;
     private long whole;
     private Instant now = Instant.EPOCH;
-
-    /// The earliest time of the next transfer.
-    private Instant notBefore = Instant.EPOCH;
 
     /// Until then the next attempt is expected to follow a failed one.
     private Instant retriesUntil = Instant.EPOCH;
@@ -109,6 +96,7 @@ public final class StateFetcher {
         this.memory = memory;
         this.layout = layout;
         this.context = context;
+        pauses = new FetchPauses(limits.retryAfter());
     }
 
     private Duration intervals(int count) {
@@ -216,10 +204,7 @@ public final class StateFetcher {
 
     /// Begins to fetch the state of `donor`, unless another transfer is worth continuing.
     public void begin(ReplicaId donor) {
-        if (!context.takesStateOf(donor)
-                || mismatch != null
-                        && mismatch.donor.equals(donor)
-                        && now.isBefore(mismatch.notBefore)) {
+        if (!context.takesStateOf(donor) || pauses.holds(donor, now)) {
             return;
         }
         var earlier = current;
@@ -234,7 +219,7 @@ public final class StateFetcher {
                 fail(earlier, "the donor is silent, and %s is reachable".formatted(donor));
             }
         }
-        if (current == null && !now.isBefore(notBefore)) {
+        if (current == null && !pauses.holdsAll(now)) {
             refusal = Optional.empty();
             transit.measure(donor.name());
             ask(attempt(donor));
@@ -484,7 +469,7 @@ public final class StateFetcher {
         }
         fetch.step = Step.MERGING;
         whole++;
-        pauseAfterDamage = 0;
+        pauses.loaded();
         tolerance = FIRST_TOLERANCE;
         lastDonor = Optional.of(fetch.donor).filter(_ -> fetch.isResumable());
         logKeptUntil = now.plus(intervals(TransferMeter.kept(context.isEdge())));
@@ -503,9 +488,7 @@ public final class StateFetcher {
             switch (failed.cause()) {
                 case DAMAGE -> {
                     fail(current, failed.why());
-                    notBefore = now.plus(intervals(pauseAfterDamage));
-                    pauseAfterDamage =
-                            Math.min(2 * pauseAfterDamage + 1, StateRetries.SHORTEST_REST);
+                    pauses.damaged(now);
                 }
                 case MEMORY -> refuse(failed.why() + "; raise memory.max", Cause.MEMORY);
                 case DISK_FULL -> refuse(failed.why(), Cause.DISK_FULL);
@@ -515,7 +498,6 @@ public final class StateFetcher {
 
     /// Makes the file, unless it was dropped, the snapshot of the [Action.Adopt] that follows.
     public void keepFile() {
-        mismatch = null;
         releaseFile(new Action.KeepState());
     }
 
@@ -535,6 +517,11 @@ public final class StateFetcher {
         retriesUntil = now;
     }
 
+    /// A state is merged, so that earlier mismatches no longer count.
+    public void matched() {
+        pauses.matched();
+    }
+
     /// Ends the attempt because the complete state may not be merged.
     public void discard(String reason) {
         if (current != null) {
@@ -546,15 +533,7 @@ public final class StateFetcher {
     /// The same for a state that does not match. Its donor is asked again after growing pauses.
     public void discardMismatch() {
         if (current != null) {
-            var pause =
-                    mismatch != null && mismatch.donor.equals(current.donor) ? mismatch.pause : 0;
-            var longest =
-                    StateRetries.rest(Duration.between(attemptBegan, now), limits.retryAfter());
-            mismatch =
-                    new Mismatch(
-                            current.donor,
-                            now.plus(intervals(pause)),
-                            Math.min(2 * pause + 1, longest));
+            pauses.mismatched(current.donor, Duration.between(attemptBegan, now), now);
         }
         discard("it does not match the members or the history here");
     }
@@ -584,7 +563,7 @@ public final class StateFetcher {
         failures++;
         failure = Optional.of(why);
         refusal = Optional.of(new Misfit(donor, clock, cause, why));
-        notBefore = now.plus(intervals(StateRetries.rest(took, limits.retryAfter())));
+        pauses.refused(took, now);
     }
 
     private void fail(Fetch fetch, String reason) {

@@ -403,6 +403,7 @@ public final class MergeHandler {
         if (tooMuch.isPresent()) {
             return;
         }
+        exchange.fetcher().matched();
         merges.adopt(theirs);
         if (!before.contains(self) && data.membership().contains(self)) {
             admissions.admitted(data.membership().excused(self), view.clock());
