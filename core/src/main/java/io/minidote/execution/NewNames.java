@@ -8,6 +8,8 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.entries.BulkList;
 import io.minidote.state.Location;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /// Names of recently created keys and fields, by the time of their creation. They show that a
@@ -103,31 +105,42 @@ public final class NewNames {
 
     /// Records the created and removed strings of a map, unless the map is new itself.
     ///
-    /// @param isOnly whether no other effect lies between the two states. Only then do their sizes
-    ///   tell what the effect has done
+    /// @param effects all that lie between the two states
     void noteFields(
             Key<?, ?, ?> key,
-            RecursiveResetMap.Effect effect,
-            boolean isOnly,
+            List<RecursiveResetMap.Effect> effects,
             RecursiveResetMap before,
             RecursiveResetMap after) {
+        if (effects.size() == 1) {
+            var effect = effects.getFirst();
+            var replaces =
+                    before.hasAsMany(after)
+                            && (effect instanceof RecursiveResetMap.Effect.Update
+                                    || effect instanceof RecursiveResetMap.Effect.Assign);
+            if (!replaces) {
+                noteFields(key, strings(key, effect, before), true, before, after);
+            }
+        } else {
+            // A string that appeared twice would count as new after a removal in this transaction.
+            var strings = new LinkedHashSet<Bytes>();
+            effects.forEach(effect -> strings.addAll(strings(key, effect, before)));
+            noteFields(key, strings, false, before, after);
+        }
+    }
+
+    /// The strings of an effect that have to be compared. Records those that it does not name.
+    private List<Bytes> strings(
+            Key<?, ?, ?> key, RecursiveResetMap.Effect effect, RecursiveResetMap before) {
         if (effect instanceof RecursiveResetMap.Effect.Clear
                 || effect instanceof RecursiveResetMap.Effect.ClearWithLives) {
             noteUnnamedFields(key);
-            return;
+            return List.of();
         }
         if (effect instanceof RecursiveResetMap.Effect.Assign(BulkList<?> _)
                 && (has(name(Location.of(key))) || hasGone(allFields(Location.of(key))))) {
-            return; // it removes no field, and none of its fields counts as new
+            return List.of(); // it removes no field, and none of its fields counts as new
         }
-        var replaces =
-                isOnly
-                        && before.hasAsMany(after)
-                        && (effect instanceof RecursiveResetMap.Effect.Update
-                                || effect instanceof RecursiveResetMap.Effect.Assign);
-        if (before != RecursiveResetMap.EMPTY && !replaces) {
-            noteFields(key, effect.strings(), isOnly, before, after);
-        }
+        return before == RecursiveResetMap.EMPTY ? List.of() : effect.strings();
     }
 
     /// Records that any strings of a map may have been removed.
@@ -138,13 +151,17 @@ public final class NewNames {
     }
 
     /// Records the changed strings of a map.
+    ///
+    /// @param strings each once
+    /// @param isOnly whether a single effect lies between the two states. Only then do their sizes
+    ///   tell what it has done
     void noteFields(
             Key<?, ?, ?> key,
-            List<Bytes> strings,
+            Collection<Bytes> strings,
             boolean isOnly,
             RecursiveResetMap before,
             RecursiveResetMap after) {
-        if (has(name(Location.of(key)))) {
+        if (strings.isEmpty() || has(name(Location.of(key)))) {
             return;
         }
         var areAllNew = isOnly && after.hasMoreStrings(before, strings.size());

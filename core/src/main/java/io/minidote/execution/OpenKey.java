@@ -46,14 +46,6 @@ public final class OpenKey {
                             : state.stabilize(unopposed, Stabilizer.slice()));
         }
 
-        private void noteFields(WorkingState state) {
-            var effects = draft.effects();
-            for (var placed : effects) {
-                state.noteFields(
-                        key, placed.effect(), effects.size() == 1, draft.newest(), draft.state());
-            }
-        }
-
         private void delete() {
             if (Slot.expires(key.type())) {
                 draft.delete(key.type().empty());
@@ -214,10 +206,11 @@ public final class OpenKey {
     }
 
     void install(WorkingState state) {
-        for (var each = drafts; each != null; each = each.more) {
-            if (each.key.type() == RecursiveResetMap.TYPE) {
-                each.noteFields(state);
-            }
+        var map = draft(RecursiveResetMap.TYPE);
+        if (map != null && !state.isAlone()) {
+            var effects = new ArrayList<RecursiveResetMap.Effect>(map.size());
+            map.effects().forEach(placed -> effects.add(placed.effect()));
+            state.newNames().noteFields(location.map(), effects, map.newest(), map.state());
         }
         if (result != newest) {
             state.put(location, newest, result);

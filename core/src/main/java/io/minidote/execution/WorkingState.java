@@ -328,16 +328,11 @@ public final class WorkingState implements BaseState {
         return membership.joins().size() == 1 && strong().group().isEmpty();
     }
 
-    /// @param isOnly whether no other effect lies between the two states
-    void noteFields(
-            Key<?, ?, ?> key,
-            Object effect,
-            boolean isOnly,
-            Crdt<?, ?, ?> before,
-            Crdt<?, ?, ?> after) {
+    private void noteFields(
+            Key<?, ?, ?> key, Object effect, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
         if (effect instanceof RecursiveResetMap.Effect change && !isAlone()) {
             newNames.noteFields(
-                    key, change, isOnly, (RecursiveResetMap) before, (RecursiveResetMap) after);
+                    key, List.of(change), (RecursiveResetMap) before, (RecursiveResetMap) after);
         }
     }
 
@@ -512,7 +507,7 @@ public final class WorkingState implements BaseState {
                 lostWrites,
                 (key, reset, before, after) -> {
                     changed.add(key, false);
-                    noteFields(key, reset, true, before, after);
+                    noteFields(key, reset, before, after);
                 });
     }
 
@@ -525,7 +520,7 @@ public final class WorkingState implements BaseState {
         }
         var before = slot.get(type);
         var after = before.apply(effect.effect(), stamp);
-        noteFields(effect.key(), effect.effect(), true, before, after);
+        noteFields(effect.key(), effect.effect(), before, after);
 
         lostWrites.ifPresent(noted -> noted.applied(effect.key(), effect.effect(), before, after));
         if (effect.effect() instanceof RecursiveResetMap.Effect.Remove removal

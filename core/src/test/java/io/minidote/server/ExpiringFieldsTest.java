@@ -3,6 +3,7 @@ package io.minidote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
@@ -10,10 +11,12 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Action;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
 import io.minidote.server.Cluster.Machine;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -402,6 +405,34 @@ class ExpiringFieldsTest {
         pass(5_000);
 
         everybodySees("old=2");
+    }
+
+    @Test
+    void anOldFieldWaitsForASilentMemberAlthoughABatchHasRemovedAndWrittenIt() {
+        a.update(set("old", "1"), set("other", "1"));
+        pass(500);
+        part();
+        pass(5_000);
+        var batch =
+                Batch.of(
+                        List.of(
+                                Change.all(List.of(remove("old"))),
+                                Change.all(List.of(set("old", "1"), increment("old")))));
+        a.ask(id -> new Input.Updates(id, VectorClock.EMPTY, Instant.MAX, batch));
+
+        assertThatCExtendsTheOldField();
+    }
+
+    private void assertThatCExtendsTheOldField() {
+        a.update(expireIn("old", 1_000));
+        pass(200);
+        c.update(expireIn("old", 1_000_000));
+        pass(20_000);
+
+        cluster.cut.clear();
+        pass(5_000);
+
+        everybodySees("old=2 other=1");
     }
 
     /// The others notice at once that c is gone.
