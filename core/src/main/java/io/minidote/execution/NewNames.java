@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /// Names of recently created keys and fields, by the time of their creation. They show that a
 /// silent member can't know a key.
@@ -26,6 +27,9 @@ public final class NewNames {
 
     /// Maximum spans; further ones are joined.
     private static final int MOST = 32;
+
+    /// The weight from which a merged map is not searched, because that would pause the replica.
+    private static final long LARGE = 4 << 20;
 
     /// The names that were created and removed since a moment.
     ///
@@ -172,6 +176,23 @@ public final class NewNames {
                 appears(field(Location.of(key), string));
             } else if (was && !is) {
                 vanishes(field(Location.of(key), string));
+            }
+        }
+    }
+
+    /// Passes on the names of the strings that a merge removes from a map, for [#merged].
+    void forEachRemovedField(
+            Location map, RecursiveResetMap before, RecursiveResetMap after, LongConsumer action) {
+        if (has(name(map)) || before.equals(after)) {
+            return;
+        }
+        if (before.weight() > LARGE) {
+            action.accept(allFields(map));
+            return;
+        }
+        for (var field : before.unsortedNames()) {
+            if (!after.holdsString(field.key()) && before.holdsString(field.key())) {
+                action.accept(field(map, field.key()));
             }
         }
     }

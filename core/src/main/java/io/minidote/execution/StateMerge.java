@@ -6,6 +6,7 @@ import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.eviction.Fragments;
 import io.minidote.membership.Folds;
 import io.minidote.state.ExpiryFront;
@@ -351,6 +352,14 @@ public final class StateMerge {
             vanished.add(name);
         } else if (own.isEmpty() && !merged.isEmpty() && appeared.size() < MOST_NEW) {
             appeared.add(name);
+        }
+        if (merged != own && own.has(RecursiveResetMap.TYPE)) {
+            state.newNames()
+                    .forEachRemovedField(
+                            location,
+                            own.get(RecursiveResetMap.TYPE),
+                            merged.get(RecursiveResetMap.TYPE),
+                            vanished::add);
         }
     }
 

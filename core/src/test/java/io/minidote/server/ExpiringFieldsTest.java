@@ -423,6 +423,27 @@ class ExpiringFieldsTest {
         assertThatCExtendsTheOldField();
     }
 
+    @Test
+    void anOldFieldWaitsForASilentMemberAlthoughAMergeHasRemovedIt() {
+        a.update(set("old", "1"), set("other", "1"));
+        pass(500);
+        part();
+        cluster.cut("a", "b");
+        b.update(remove("old"));
+        pass(200);
+        b.prune();
+        cluster.cut.clear();
+        part();
+        pass(5_000);
+        assertThat(strings(a)).isEqualTo("other=1");
+        cluster.isolate("b"); // since its restart it does not know of the removal either
+        a.step(new Input.Disconnected("b"));
+        pass(5_000);
+        a.update(set("old", "2"));
+
+        assertThatCExtendsTheOldField();
+    }
+
     private void assertThatCExtendsTheOldField() {
         a.update(expireIn("old", 1_000));
         pass(200);
