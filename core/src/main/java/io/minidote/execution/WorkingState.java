@@ -527,7 +527,7 @@ public final class WorkingState implements BaseState {
                 && before instanceof RecursiveResetMap map) {
             var deletion = new DotFun.Entry<>(stamp.dot(), stamp.time());
             removal.deletions()
-                    .forEach(name -> noteDeleted(effect.key(), name, map, deletion, stamp.seen()));
+                    .forEach(name -> noteDeleted(effect.key(), name, map, deletion, stamp.past()));
         }
         var changed = slot.with(type, after);
         return type == Deletions.TYPE

@@ -118,6 +118,15 @@ class LostWritesTest {
         assertThat(lost(a)).isEqualTo(before);
     }
 
+    @Test
+    void aFieldThatItsOwnTransactionDeletesIsNotLostInAReplay() {
+        a.update(hset("f", "temporary"), hdel("f"));
+        cluster.settle();
+        assertThat(told(a)).isEmpty();
+        a.restart();
+        assertThat(told(a)).isEmpty();
+    }
+
     private void part() {
         cluster.deliverAll();
         cluster.cut("a", "b");

@@ -38,7 +38,12 @@ public record Stamp(Dot dot, Dot first, VectorClock seen, HybridTime time) {
 
     /// Whether this effect's issuer had seen all events of a clock.
     public boolean sawAll(VectorClock clock) {
+        return past().covers(clock);
+    }
+
+    /// The view, with the earlier effects of the transaction if they follow it without a gap.
+    public VectorClock past() {
         var hasNoGap = seen.get(dot.replica()) >= first.counter() - 1;
-        return (hasNoGap ? seen.with(dot.replica(), dot.counter() - 1) : seen).covers(clock);
+        return hasNoGap ? seen.with(dot.replica(), dot.counter() - 1) : seen;
     }
 }
