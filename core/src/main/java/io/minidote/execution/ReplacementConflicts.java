@@ -103,7 +103,11 @@ record ReplacementConflicts(
     Slot judge(Stamp stamp, Slot slot) {
         var rest = slot;
         for (var made : records(slot)) {
-            if (!made.dot().equals(stamp.dot()) && !stamp.saw(made.dot())) {
+            // A later section of its transaction has seen the effect.
+            var follows =
+                    made.replica().equals(stamp.dot().replica())
+                            && made.counter() >= stamp.dot().counter();
+            if (!follows && !stamp.saw(made.dot())) {
                 rest = withoutOlder(rest, made, stamp.dot()::equals);
             }
         }

@@ -9,9 +9,11 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Replacements;
 import io.minidote.crdt.StringValue;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.server.Cluster.Asked;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,29 @@ class SharedAssignmentsTest {
 
         assertThat(cluster.machine("b").value(string("k"))).isEqualTo(a.value(string("k")));
         assertThat(String.valueOf(cluster.machine("b").value(string("other")))).contains("3");
+    }
+
+    @Test
+    void anAssignmentDoesNotLoseAgainstALaterSection() {
+        var a = cluster.machine("a");
+        cluster.settle();
+        var assign = new Change<>(string("k"), new StringValue.Operation.Assign(KEY));
+        var add =
+                new Change<>(
+                        new Key<>(BUCKET, KEY, AddWinsSet.TYPE),
+                        new AddWinsSet.Operation.Add(List.of(KEY)));
+        var record =
+                new Change<>(
+                        new Key<>(BUCKET, KEY, Replacements.TYPE), Replacements.Operation.WHOLE);
+        cluster.isolate("c");
+        a.update(add, record);
+        var batch =
+                Batch.of(List.of(Change.all(List.of(assign)), Change.all(List.of(add, record))));
+
+        a.ask(id -> new Input.Updates(id, VectorClock.EMPTY, Instant.MAX, batch));
+        cluster.settle();
+
+        assertThat(cluster.machine("b").value(string("k"))).isEqualTo(a.value(string("k")));
     }
 
     private Input assign(String key, String value) {
