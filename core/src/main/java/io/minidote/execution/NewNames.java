@@ -21,6 +21,10 @@ import java.util.function.LongConsumer;
 ///
 /// A name exists while it has any object, also if that is only the life that a removal has left.
 ///
+/// A removed name is remembered only until a restart, and only if it is older than the spans. If it
+/// returns otherwise, its content is new, and a silent member can only have extended the earlier
+/// one.
+///
 /// Names are kept as hashes of 64 bits. Their number is bounded by the names that exist, and those
 /// that existed when the member became silent.
 public final class NewNames {
