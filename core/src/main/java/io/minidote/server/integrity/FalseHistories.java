@@ -201,21 +201,22 @@ public final class FalseHistories {
     /// An event here that a state has not, and that was made without the stable events of that
     /// state. The state has dropped their traces, so a merge would undo their removals.
     ///
-    /// The events of a forgotten origin may lie beyond its cut. That has its own remedy.
+    /// The events of a forgotten origin may lie beyond its cut, and so may the admission of an
+    /// origin that the state does not know. That has its own remedy.
     private Optional<Dot> missingStableOf(View theirs) {
-        var together = data.membership().merge(theirs.membership());
         return data.delivered().replicas().stream()
                 .filter(origin ->
                         delivered(origin) > theirs.clock().get(origin)
-                                && !together.isForgotten(origin)
+                                && theirs.membership().remains(origin)
+                                && data.membership().remains(origin)
                                 && originRuns.followsStable(origin)
-                                && (origin.equals(self) || !together.isScoped(self))
+                                && (origin.equals(self) || data.scope().isAll())
                                 && lack(
                                         theirs.stable(),
                                         data.head(origin),
                                         new RunRecords(data.get(RunRecords.key(origin))),
                                         theirs.clock().get(origin)))
-                .min(Comparator.comparing(origin -> !theirs.membership().contains(origin)))
+                .findFirst()
                 .map(origin -> new Dot(origin, theirs.clock().get(origin) + 1));
     }
 

@@ -31,8 +31,8 @@ final class Commit {
     /// The same for the data of its replica, which an interactive transaction may not have seen.
     final BitSet delivered;
 
-    /// Orders it among the edits of equal rank. An imagined commit has the dot of its original
-    /// here.
+    /// Orders it among the edits of equal rank. An imagined commit follows the earlier ones of its
+    /// original's replica, and their reissues.
     Dot madeAs;
 
     /// Who has made it, for messages.

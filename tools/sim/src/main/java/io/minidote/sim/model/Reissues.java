@@ -13,6 +13,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.transaction.Transaction;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ record Reissues(Commits commits) {
         var late = commits.imagined(reissue.first, original.time, seen);
         late.author = "the original";
         late.level = original.level;
-        late.madeAs = original.first;
+        late.madeAs = Collections.max(List.of(original.first, reissue.first));
         for (var i = without.nextClearBit(0);
                 i < original.changes.size();
                 i = without.nextClearBit(i + 1)) {
