@@ -153,7 +153,7 @@ final class ExpiryRules {
     /// string has its own time.
     private <S extends Crdt<S, O, E>, O, E> Prepared<E> changeMarking(
             OpenKey key, DataType<S, O, E> type, O operation) {
-        var creates = types(key).isEmpty();
+        var creates = types(key).stream().noneMatch(Slot::expires);
         var field =
                 type == RecursiveResetMap.TYPE
                         ? NewValues.field(key.view(RecursiveResetMap.TYPE).at(time), operation)

@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
@@ -454,6 +455,26 @@ class ExpiringFieldsTest {
         pass(5_000);
 
         everybodySees("old=2 other=1");
+    }
+
+    @Test
+    void aLifeThatHasEndedSparesANewValueBesideAnObjectThatNeverExpires() {
+        var kept = new Key<>(BUCKET, MAP.key(), GrowOnlySet.TYPE);
+        a.update(new Change<>(kept, new GrowOnlySet.Operation.Add(List.of(Bytes.of("x")))));
+        pass(500);
+        part();
+        a.update(set("old", "1"), new Change<>(LIFE_OF_MAP, at(1_000)));
+        pass(5_000);
+        c.update(set("new", "2"));
+
+        cluster.cut.clear();
+        pass(5_000);
+
+        for (var machine : cluster.machines.values()) {
+            var map = machine.view.read(MAP);
+            assertThat(map.get(string("new")).value()).isEqualTo(Bytes.of("2"));
+            assertThat(map.get(string("old")).exists()).isFalse();
+        }
     }
 
     /// The others notice at once that c is gone.
