@@ -17,6 +17,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.StringValue;
@@ -74,6 +76,39 @@ class ReturnTest {
                                                     .formatted(before)));
             assertThat(notes(nodes, before))
                     .contains("3 changes were replayed, 0 are listed for you, and 0");
+        }
+    }
+
+    /// The archive has the runs of the restarted member, although no unsent update has a life.
+    @Test
+    void aRemovalOfWhatARestartedMemberHadAddedIsReissued() throws IOException {
+        var map = new Key<>(SET.bucket(), Bytes.of("map"), GrowOnlyMap.TYPE);
+        var tags = new Field<>(Bytes.of("tags"), AddWinsSet.TYPE);
+        var both = List.of(Bytes.of("x"), Bytes.of("y"));
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            nodes.close("a");
+            var a = nodes.open("a");
+            Nodes.awaitServing(a);
+            Nodes.update(
+                    a,
+                    VectorClock.EMPTY,
+                    new Change<>(map, tags.change(new AddWinsSet.Operation.Add(both))));
+            var c = nodes.get("c");
+            await().atMost(LONG).until(() -> c.view().read(map).exists());
+            cutOff(nodes);
+            Nodes.update(
+                    c,
+                    VectorClock.EMPTY,
+                    new Change<>(
+                            map, tags.change(new AddWinsSet.Operation.Remove(both.subList(0, 1)))));
+            forget(nodes);
+
+            nodes.open("c");
+
+            await().atMost(LONG)
+                    .untilAsserted(() ->
+                            assertThat(a.view().read(map).get(tags).value())
+                                    .containsExactly(Bytes.of("y")));
         }
     }
 

@@ -124,7 +124,7 @@ final class OriginReissue implements Closeable {
         since = lineage.since(origin);
         archived = lineage.allOrigins();
         keys = log.keysSeen(origin, common.certain());
-        runs = keys.isEmpty() ? new ArchivedRuns() : log.runs();
+        runs = keys.unsentChanges() == 0 ? new ArchivedRuns() : log.runs();
         cursor = log.open(origin);
     }
 
