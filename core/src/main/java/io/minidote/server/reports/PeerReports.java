@@ -549,8 +549,12 @@ public final class PeerReports {
     }
 
     public void received(ReplicaId from, PeerMessage.EdgeReports ofEdges) {
-        relayed.count(from, forwarded.news(ofEdges));
-        forwarded.received(from, ofEdges);
+        // Without a confirmation the hub sends them again.
+        if (ofEdges.reports().values().stream()
+                .allMatch(it -> history.believes(from, it.clock()))) {
+            relayed.count(from, forwarded.news(ofEdges));
+            forwarded.received(from, ofEdges);
+        }
     }
 
     public void received(ReplicaId from, PeerMessage.HasEdgeReports has) {
