@@ -229,7 +229,8 @@ public final class ReissueDraft {
             return Prepared.refused("it removes data, and the log no longer tells which");
         }
         if (effect.removes() && sawUnsent) {
-            return Prepared.refused("it may remove unsent updates of another forgotten node");
+            return Prepared.refused(
+                    "it may remove unsent updates of another forgotten node, or of a copied disk");
         }
         if (Slot.expires(type) && !slot.get(Deletions.TYPE).allSeen(past::follows)) {
             original.note(Deletions.WINS);

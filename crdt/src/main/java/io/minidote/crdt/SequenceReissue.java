@@ -78,7 +78,10 @@ final class SequenceReissue {
         if (neighbour != null) {
             return neighbour.at(neighbour.index() + (isBehind ? 1 : 0)).shownBefore();
         }
-        if (sequence.exists()) {
+        if (original.past().sawUnsent(current(hook.parent().get()).dot().replica())) {
+            original.note(
+                    "its neighbour was an unsent update, and may be repeated in another order");
+        } else if (sequence.exists()) {
             original.note(
                     "its neighbour was removed or moved, so it stands at the "
                             + (isBehind ? "end" : "beginning"));
