@@ -46,7 +46,8 @@ public record FaultsReport(Status replica, List<String> unnamed) {
                                         "fork",
                                         fork.upTo().replica(),
                                         text(fork, replica.membership()))));
-        faults.disputes()
+        faults.disputes().stream()
+                .filter(dispute -> !isAboutCopy(dispute, faults))
                 .forEach(dispute ->
                         findings.add(new Finding("dispute", dispute.peer(), text(dispute))));
         return findings;
@@ -91,6 +92,13 @@ public record FaultsReport(Status replica, List<String> unnamed) {
                         : "expel the faulty member, and rebuild those that differ";
         return "%s has other updates of %s than this node, at or before number %d. minidote verify names the keys; %s"
                 .formatted(fork.peer().name(), origin, fork.upTo().counter(), wayOut);
+    }
+
+    /// The line of the fork has the advice then. The peer may be the only one with the writes of
+    /// the original, and must not be expelled.
+    static boolean isAboutCopy(Faults.Dispute dispute, Faults faults) {
+        return faults.forks().stream()
+                .anyMatch(fork -> fork.isOfCopy() && fork.peer().equals(dispute.peer()));
     }
 
     private static String text(Faults.Dispute dispute) {

@@ -6,6 +6,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Faults;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,5 +43,18 @@ class FaultsReportTest {
         assertThat(FaultsReport.text(fork, Membership.NONE))
                 .contains("hub has another history of till", "minidote rebuild", "one side")
                 .doesNotContain("expel");
+    }
+
+    @Test
+    void thePeerWithTheOtherHistoryOfACopyIsNotToBeExpelled() {
+        var peer = new ReplicaId("a", 1);
+        var other = new ReplicaId("c", 3);
+        var fork = new Faults.Fork(new Dot(new ReplicaId("b", 2), 3), peer, true);
+        var faults = new Faults(List.of(), List.of(fork), List.of(), new TreeSet<>());
+
+        assertThat(FaultsReport.isAboutCopy(new Faults.Dispute(peer, "", List.of(other)), faults))
+                .isTrue();
+        assertThat(FaultsReport.isAboutCopy(new Faults.Dispute(other, "", List.of(peer)), faults))
+                .isFalse();
     }
 }
