@@ -243,7 +243,7 @@ public final class Removals {
             return;
         }
         var known = commit.before();
-        known.and(commits.everHeld(member));
+        known.and(heldBeforeWrites(member));
         var reader = new Reader(known, Reader.BEFORE_ALL);
         var end =
                 hadInTime(removal, member)
@@ -263,6 +263,15 @@ public final class Removals {
                     new Reader(commit.before(), Reader.BEFORE_ALL)
                             .describe(removal.place, Expiry.TYPE));
         }
+    }
+
+    /// A member that brings data of its own writes only when it has the past of an admission.
+    private BitSet heldBeforeWrites(ReplicaId member) {
+        var joins = admitted.getOrDefault(member, new BitSet());
+        var held = (BitSet) commits.get(joins.nextSetBit(0)).delivered.clone();
+        joins.stream().forEach(join -> held.and(commits.get(join).delivered));
+        held.or(commits.everHeld(member));
+        return held;
     }
 
     /// False for a member that got the content only after the end of its life. It may have got it

@@ -162,11 +162,10 @@ final class WholeValues {
             var winners = known.stream().filter(it -> it.undoes(loser)).toList();
             if (loser.mayLose && !winners.isEmpty()) {
                 left.removeIf(update -> loser.commit.saw(update.commit()));
-                // The value that such a client saw had the content of the loser.
+                // The value that such a client saw may have had content that has gone with the
+                // loser.
                 left.replaceAll(update ->
-                        update.commit().saw(loser.commit)
-                                        && winners.stream()
-                                                .noneMatch(it -> update.commit().saw(it.commit))
+                        winners.stream().noneMatch(it -> update.commit().saw(it.commit))
                                 ? with(update, update.operation())
                                 : update);
             }
