@@ -226,8 +226,18 @@ final class FaultInjector {
         if (run.has(Feature.EDGES) || !nodes.stream().allMatch(SimulatedNode::hasNothingAside)) {
             nodes.forEach(SimulatedNode::finishUpgrade);
         }
+        nodes.stream().filter(this::isTooOldToReturn).forEach(SimulatedNode::finishUpgrade);
         nodes.forEach(SimulatedNode::start);
         run.agenda.in(200_000, this::raise);
+    }
+
+    /// The status of such a node asks for its upgrade.
+    private boolean isTooOldToReturn(SimulatedNode node) {
+        return nodes.stream()
+                .map(SimulatedNode::published)
+                .anyMatch(view ->
+                        view.level() > node.release().level()
+                                && view.membership().isForgotten(node.self()));
     }
 
     private static int draw(IntSupplier any, IntPredicate isAllowed) {

@@ -39,6 +39,9 @@ final class P11Bounded extends Checker {
 
     private final Set<ReplicaId> probed = new HashSet<>();
 
+    /// A hub also serves edges whose admission it has not delivered.
+    private boolean hasEdges;
+
     P11Bounded() {
         super("P11 bounded");
     }
@@ -106,7 +109,8 @@ final class P11Bounded extends Checker {
                 measured.settings().openTransactions());
         within(at, "dedup.window.count", status.remembered(), measured.settings().dedup().count());
         within(at, "limit.watches", status.watches(), measured.settings().watches().watches());
-        var roles = status.membership().hasEdges() ? 2 : 1; // each has the limit
+        hasEdges |= status.membership().hasEdges();
+        var roles = hasEdges ? 2 : 1; // each has the limit
         within(at, "limit.transfers", measured.transfers(), (long) roles * limits.transfers());
         for (var peer : status.peers()) {
             within(
