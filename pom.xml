@@ -7,7 +7,7 @@
 
     <groupId>io.minidote</groupId>
     <artifactId>minidote</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
     <name>Minidote</name>
     <description>A causally consistent, active-active CRDT database for the JVM and for everything that speaks Redis.</description>

@@ -6,7 +6,7 @@
     <!-- No parent: a program that imports this file would also get the versions of all libraries and test tools there. -->
     <groupId>io.minidote</groupId>
     <artifactId>minidote-bom</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
     <name>Minidote bom</name>
     <description>The versions of all Minidote artifacts for Java programs, to be imported.</description>

@@ -11,7 +11,7 @@
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
         <maven.compiler.parameters>true</maven.compiler.parameters>
-        <minidote.version>0.8.0</minidote.version>
+        <minidote.version>0.9.0</minidote.version>
         <spring-boot.version>4.2.1</spring-boot.version>
     </properties>
 

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.minidote</groupId>
         <artifactId>minidote</artifactId>
-        <version>0.8.0</version>
+        <version>0.9.0</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
     <artifactId>minidote-sim</artifactId>

@@ -46,7 +46,7 @@ public record Build(String version, String commit) {
         }
     }
 
-    /// `0.8.0 (commit 1a2b3c4d)`
+    /// `0.9.0 (commit 1a2b3c4d)`
     @Override
     public String toString() {
         return "%s (commit %s)".formatted(version, commit);
