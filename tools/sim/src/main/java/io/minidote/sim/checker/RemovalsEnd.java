@@ -17,7 +17,8 @@ import java.util.TreeMap;
 /// the time. No member has events beyond its cut.
 ///
 /// A removal must have ended at the hub when each member that remains since its begin has visited
-/// twice: once to report, and once to bring or fetch the end.
+/// twice: once to report, and once to bring or fetch the end. If one of them goes before its first
+/// visit, the others have to report on that one instead, and the count begins again.
 ///
 /// A member that has reported on a replica must stay within the cut. It is excused only if it knows
 /// a member that the retiring one did not know: the state of such a member raises the cut. The same
@@ -103,6 +104,10 @@ final class RemovalsEnd extends Checker {
             visits.putIfAbsent(leaver, new TreeMap<>());
         }
         visits.forEach((leaver, counts) -> {
+            if (counts.entrySet().stream()
+                    .anyMatch(it -> it.getValue() == 0 && !membership.remains(it.getKey()))) {
+                counts.replaceAll((_, _) -> 0);
+            }
             counts.keySet().retainAll(membership.remaining());
             if (counts.isEmpty()) {
                 membership.remaining().forEach(member -> counts.put(member, 0));
