@@ -17,6 +17,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
@@ -168,21 +169,31 @@ public final class NewValues {
             }
             var at = Location.of(effects.get(i).key());
             var slot = state.slot(at);
+            if (slot.size() == (slot.has(JsonDocument.TYPE) ? 1 : 0) || !mayChange.test(at)) {
+                continue;
+            }
             var by = tagged.first().replica();
-            var made = ReissuedDots.originalTime(tagged);
+            var made = timeOf(effects.get(i), tagged);
             var conflicts =
                     new ReplacementConflicts(
                             at, slot, state.lostWrites(), ReplacementConflicts.Listener.NONE);
-            if (slot.size() > (slot.has(JsonDocument.TYPE) ? 1 : 0)
-                    && mayChange.test(at)
-                    && (isRecorded
-                            ? conflicts.losesLife(tagged.seen()::contains, by, made)
-                            : conflicts.givesWay(tagged.seen()::contains, by, made))) {
+            if (isRecorded
+                    ? conflicts.losesLife(tagged.seen()::contains, by, made)
+                    : conflicts.givesWay(tagged.seen()::contains, by, made)) {
                 beaten = beaten.isEmpty() ? new ArrayList<>(1) : beaten;
                 beaten.add(new Loser(at, isRecorded));
             }
         }
         return beaten;
+    }
+
+    /// The time of an effect's section, which is earlier than that of the later ones.
+    private static HybridTime timeOf(Effect<?, ?, ?> effect, Tagged<Transaction> tagged) {
+        return tagged.payload()
+                .sections()
+                .stamps(tagged.first(), tagged.seen(), ReissuedDots.originalTime(tagged))
+                .apply(effect.offset())
+                .time();
     }
 
     private static boolean hasMark(Transaction transaction) {

@@ -1,0 +1,68 @@
+package io.minidote.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.Replacements;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
+import io.minidote.replica.Batch;
+import io.minidote.replica.Change;
+import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The assignment of a document's root meets a replacement by a value of another type.
+class ReplacingDocumentsTest {
+
+    private static final Bytes KEY = Bytes.of("k");
+
+    private static final Change<?, ?, ?> WHOLE =
+            new Change<>(new Key<>(KEY, KEY, Replacements.TYPE), Replacements.Operation.WHOLE);
+
+    private static final Intent DOCUMENT =
+            Change.all(
+                    List.of(
+                            new Change<>(
+                                    new Key<>(KEY, KEY, JsonDocument.TYPE),
+                                    new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("1"))),
+                            new Change<>(
+                                    new Key<>(KEY, KEY, Replacements.TYPE),
+                                    Replacements.Operation.DOCUMENT)));
+
+    @Test
+    void aDocumentHasTheTimeOfItsSection() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        var list = new Key<>(KEY, KEY, Sequence.TYPE);
+        var other =
+                Change.all(
+                        List.of(
+                                new Change<>(
+                                        new Key<>(KEY, Bytes.of("other"), StringValue.TYPE),
+                                        new StringValue.Operation.Increment(1))));
+        var batch = Batch.of(List.of(DOCUMENT, other, other, other));
+        cluster.cut("a", "b");
+
+        // In one millisecond, the list is newer than the first section and older than the last.
+        b.ask(id -> new Input.Updates(id, VectorClock.EMPTY, Instant.MAX, batch));
+        a.update(VectorClock.EMPTY, other);
+        a.update(new Change<>(list, Sequence.Operation.Insert.elements(-1, List.of(KEY))), WHOLE);
+        cluster.heal("a", "b");
+        cluster.settle();
+
+        for (var machine : List.of(a, b)) {
+            assertThat(machine.view.objects().slot(KEY, KEY).types(machine.view.time()))
+                    .containsExactly(Sequence.TYPE);
+        }
+    }
+}
