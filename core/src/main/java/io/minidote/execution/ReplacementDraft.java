@@ -175,6 +175,10 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
         } else if (isBehind()) {
             // A new key has no time to live that it could keep.
             var isNew = !key.seen.showsAny(request.rules.time);
+            if (isNew) {
+                // Its record drops the earlier ones, so their expired fields must not stay.
+                request.rules.clearHidden(key);
+            }
             effect = isNew ? Operation.WHOLE : Operation.RECORDED_DOCUMENT;
         }
         var _ = request.keys.change(key, Replacements.TYPE, effect);

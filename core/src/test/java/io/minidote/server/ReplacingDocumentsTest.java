@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Replacements;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
@@ -64,5 +69,41 @@ class ReplacingDocumentsTest {
             assertThat(machine.view.objects().slot(KEY, KEY).types(machine.view.time()))
                     .containsExactly(Sequence.TYPE);
         }
+    }
+
+    @Test
+    void aNewDocumentRemovesTheExpiredFieldsOfAnEarlierReplacement() {
+        var cluster = Cluster.marking("a", "b", "c");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        var c = cluster.machine("c");
+        cluster.isolate("c");
+        b.update(
+                inField(StringValue.TYPE, new StringValue.Operation.Assign(KEY)),
+                inField(
+                        Expiry.TYPE,
+                        new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 500)),
+                WHOLE);
+        cluster.pass(100);
+        cluster.isolate("b");
+        a.update(inField(Expiry.TYPE, new Expiry.Operation.Persist()));
+        c.update(WHOLE);
+        cluster.pass(500);
+
+        b.update(VectorClock.EMPTY, DOCUMENT);
+        cluster.heal("b");
+        cluster.heal("c");
+        cluster.settle();
+
+        assertThat(List.of(a, b, c))
+                .map(it -> it.view.objects().slot(KEY, KEY).types(it.view.time()))
+                .containsOnly(List.of(JsonDocument.TYPE));
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Change<?, ?, ?> inField(
+            DataType<S, O, E> type, O operation) {
+        return new Change<>(
+                new Key<>(KEY, KEY, RecursiveResetMap.TYPE),
+                new RecursiveResetMap.Operation.Update(new Field<>(KEY, type).change(operation)));
     }
 }
