@@ -127,6 +127,15 @@ class StrongCommandsTest {
     }
 
     @Test
+    void theExpiryOfAWatchedFieldFailsATransactionAtTheLeader() throws IOException {
+        doors.replicas.isolate("c"); // so no transaction removes the field
+        check(b, "HSET k lease 1 other 2; HEXPIRE k 2 FIELDS 1 lease", ":2; [:1]");
+        check(b, "WATCH k; MULTI; INCR s:n", "+OK; +OK; +QUEUED");
+        doors.passSeconds(3);
+        check(b, "EXEC", "nil array");
+    }
+
+    @Test
     void aScriptWithUndeclaredKeysRunsOnceAndPublishesOnce() throws IOException {
         check(c, "SUBSCRIBE news", "[subscribe, news, :1]");
         check(

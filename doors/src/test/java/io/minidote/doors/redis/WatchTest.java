@@ -83,6 +83,36 @@ class WatchTest {
     }
 
     @Test
+    void theExpiryOfAFieldIsAChange() throws Exception {
+        var replicas = Replicas.running("a", "b");
+        try (var door = open(replicas.node("a"));
+                var here = new RespClient(door.address())) {
+            replicas.cut(); // so no transaction removes the field
+            here.ask("HSET", "k", "lease", "mine", "other", "stays");
+            here.ask("HEXPIRE", "k", "3600", "FIELDS", "1", "lease");
+            here.ask("WATCH", "k");
+            assertThat(transaction(here)).as("it lives").isEqualTo("[+OK]");
+
+            here.ask("WATCH", "k");
+            replicas.pass(Duration.ofHours(1));
+            assertThat(transaction(here)).isEqualTo("nil array");
+
+            here.ask("WATCH", "k");
+            assertThat(transaction(here)).as("it had expired before").isEqualTo("[+OK]");
+
+            replicas.node("a").stopDisk(); // so the writer runs the WATCH
+            here.say("HEXPIRE", "k", "3600", "FIELDS", "1", "other");
+            here.say("HSET", "k", "third", "stays");
+            here.say("WATCH", "k");
+            replicas.node("a").startDisk();
+            assertThat(Stream.of(here.answer(), here.answer(), here.answer()))
+                    .containsExactly("[:1]", ":1", "+OK");
+            replicas.pass(Duration.ofHours(1));
+            assertThat(transaction(here)).isEqualTo("nil array");
+        }
+    }
+
+    @Test
     void aWatchBehindAnUnansweredUpdateIsOfWhatComesAfterIt() throws Exception {
         var node = Replicas.running("a").node("a");
         try (var door = open(node);

@@ -437,7 +437,8 @@ final class Multi extends WriterCall {
     public Forwarded forwarded() {
         queue.forEach(each -> runners.here().forwards(each.route(), each.request()));
         var marks = WatchCall.marks(watched);
-        return marks == null
+        var now = client.door().replica().now().toEpochMilli();
+        return marks == null || WatchCall.hasFieldExpired(watched, now)
                 ? new Forwarded(Forwarded.Kind.UNWATCHABLE, requests(), List.of())
                 : new Forwarded(Forwarded.Kind.TRANSACTION, requests(), marks);
     }

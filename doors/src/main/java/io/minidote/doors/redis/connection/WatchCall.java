@@ -2,6 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.strong.Forwarded;
@@ -9,12 +10,14 @@ import io.minidote.doors.redis.strong.Placement;
 import io.minidote.doors.users.User;
 import io.minidote.replica.ReadMark;
 import io.minidote.replica.Writing;
+import io.minidote.state.Location;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One WATCH. Behind unanswered updates the writer runs it, so that these don't count as changes.
@@ -29,6 +32,9 @@ final class WatchCall extends WriterCall {
     /// Null until it has run.
     private volatile @Nullable List<ReadMark> marks;
 
+    /// The time at which the next field of a watched hash expires. No update shows that change.
+    private volatile long fieldsUntil = View.NEVER;
+
     WatchCall(CommandRunner.Each runners, Bytes bucket, List<Bytes> keys, long returns) {
         super(runners);
         this.returns = returns;
@@ -39,7 +45,14 @@ final class WatchCall extends WriterCall {
     /// Whether a key of these calls may have changed. It may if the writer has refused a call.
     static boolean touched(List<WatchCall> calls, Writing writing) {
         var all = marks(calls);
-        return all == null || writing.conditions().touched(all);
+        return all == null
+                || hasFieldExpired(calls, writing.expiredUpTo())
+                || writing.conditions().touched(all);
+    }
+
+    /// Whether a field that these calls have seen has expired by `millis`.
+    static boolean hasFieldExpired(List<WatchCall> calls, long millis) {
+        return calls.stream().anyMatch(call -> call.fieldsUntil <= millis);
     }
 
     /// The marks of these calls; null if one of them has not run.
@@ -57,20 +70,35 @@ final class WatchCall extends WriterCall {
 
     @Override
     Outcome run(Writing writing, Optional<User> user) {
-        return new Outcome.Done(mark(writing.conditions().seen(), writing::types));
+        return new Outcome.Done(
+                mark(
+                        writing.conditions().seen(),
+                        writing.expiredUpTo(),
+                        writing::types,
+                        at -> writing.read(at.map())));
     }
 
     /// Marks the keys in the published view.
     Answer mark(View view) {
-        return mark(view.clock(), view::types);
+        return mark(view.clock(), view.time().millis(), view::types, at -> view.read(at.map()));
     }
 
-    private Answer mark(VectorClock clock, BiFunction<Bytes, Bytes, List<?>> types) {
+    private Answer mark(
+            VectorClock clock,
+            long millis,
+            BiFunction<Bytes, Bytes, List<?>> types,
+            Function<Location, RecursiveResetMap> hashes) {
         var made = new ArrayList<ReadMark>(keys.size());
+        var until = View.NEVER;
         for (var key : keys) {
-            made.add(
-                    new ReadMark(bucket, key, clock, !types.apply(bucket, key).isEmpty(), returns));
+            var shown = types.apply(bucket, key);
+            made.add(new ReadMark(bucket, key, clock, !shown.isEmpty(), returns));
+            if (shown.contains(RecursiveResetMap.TYPE)) {
+                var hash = hashes.apply(new Location(bucket, key));
+                until = Math.min(until, hash.dueAfter(millis).orElse(View.NEVER));
+            }
         }
+        fieldsUntil = until;
         marks = made;
         return Answer.OK;
     }
