@@ -192,7 +192,7 @@ public final class BlockedUpdates {
         }
     }
 
-    /// A key has expired.
+    /// A key has expired, or fields of its hash.
     public void expired(Location location) {
         if (expected.containsKey(location)) {
             touched.add(location);

@@ -116,7 +116,16 @@ final class ChangeFollowers {
                                         (key, _) -> blockedUpdates.expired(key));
     }
 
-    /// That time has gone back, so expired content may have returned.
+    /// A view was made that hides the expiries up to `front`. A hash that loses its last field
+    /// uncovers an object of another type at its key.
+    void made(View view, ExpiryFront front, ExpiryIndex index) {
+        keyChangeFeed.made(view, front);
+        if (blockedUpdates.size() > 0) {
+            index.hiddenBy(front).forEach(blockedUpdates::expired);
+        }
+    }
+
+    /// The time of expiry has gone back, so expired content may have returned.
     void wentBack(ReturnedKeys.Setback setback) {
         keyChangeFeed.wentBack(setback);
         if (setback.isVisible()) {

@@ -628,7 +628,7 @@ public final class ExpiryCollector implements ExpiredKeys {
         shown = view.time();
         isBehind = data.state.counted().isPaused();
         var front = isBehind ? data.state.counted() : ExpiryFront.at(shown.millis());
-        data.keyChangeFeed.made(view, front);
+        data.followers.made(view, front, index());
         index().hide(front, data.state);
     }
 

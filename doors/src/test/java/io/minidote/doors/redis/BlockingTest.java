@@ -365,6 +365,19 @@ class BlockingTest {
     }
 
     @Test
+    void aListServesOnceTheFieldsOfTheHashBeforeItHaveExpired() throws Exception {
+        var me = waiting("BLPOP queue 0");
+        replicas.cut(); // so no transaction removes the field
+        other.ask("HSETEX", "queue", "EX", "3600", "FIELDS", "1", "f", "v");
+        other.ask("MINIDOTE.UPDATE", "0", "sequence", "queue", "insert", "0", "1");
+        assertThat(other.ask("TYPE", "queue")).isEqualTo("+hash");
+        replicas.pass(Duration.ofHours(1));
+        replicas.pass(Duration.ofMillis(1));
+        assertThat(other.ask("TYPE", "queue")).isEqualTo("+none");
+        assertThat(me.answer()).isEqualTo("[\"queue\", \"1\"]");
+    }
+
+    @Test
     void aTimeoutIsANumberOfSeconds() throws Exception {
         assertThat(other.ask("BLPOP", "queue", "x"))
                 .isEqualTo("-ERR timeout is not a float or out of range");
