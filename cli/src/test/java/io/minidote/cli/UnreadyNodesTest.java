@@ -3,7 +3,12 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.minidote.local.FreePorts;
+import io.minidote.runtime.NodeLog;
 import io.minidote.search.service.SearchService;
 import java.io.IOException;
 import java.net.URI;
@@ -17,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +97,35 @@ class UnreadyNodesTest {
 
         large.close();
         awaitReadiness(1, "200");
+    }
+
+    @Test
+    void theRebuildOfAnIndexIsLoggedWithoutAWarning() throws Exception {
+        var logger = (Logger) NodeLog.LOG;
+        var level = logger.getLevel();
+        var log = new ListAppender<ILoggingEvent>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try (var client = start(0, Map.of()).connect()) {
+            client.call(
+                    "EVAL",
+                    "for i = 1, 20000 do redis.call('HSET', 'd:' .. i, 't', 'word' .. i) end",
+                    "0");
+            client.call("FT.CREATE", "old", "SCHEMA", "t", "TEXT");
+            var joined = start(1, Map.of()).server().node();
+            joined.indexRebuilds().measureBy(_ -> OptionalDouble.of(0.5));
+            await().atMost(SOON)
+                    .untilAsserted(() ->
+                            assertThat(log.list)
+                                    .filteredOn(it -> it.getFormattedMessage().contains("rebuilt"))
+                                    .extracting(ILoggingEvent::getLevel)
+                                    .contains(Level.INFO));
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(log);
+        }
     }
 
     @Test

@@ -65,8 +65,9 @@ public final class Readiness {
     private volatile String redisAddress = "";
     private volatile Optional<String> refusal = Optional.empty();
 
-    /// Only the thread that watches uses it.
+    // Only the thread that watches uses these.
     private boolean wasReady = true;
+    private boolean hasWarned;
 
     Readiness(NodeRuntime node, DiskWatch disk, FailoverGate failover, IndexRebuilds indexes) {
         this.node = node;
@@ -284,26 +285,42 @@ public final class Readiness {
                     members.ask(isHealthy);
                 }
                 // The replica knows by itself that it loads or was frozen.
-                var trouble =
-                        Unready.text(
-                                reasons().stream()
-                                        .filter(it ->
-                                                it.kind() != Kind.LOADING
-                                                        && it.kind() != Kind.FROZEN)
-                                        .toList());
-                if (trouble.isPresent() || !wasReady) { // again and again, for a new incarnation
-                    loop.tell(new Input.Troubled(trouble.isPresent()));
+                var troubles =
+                        reasons().stream()
+                                .filter(it -> it.kind() != Kind.LOADING && it.kind() != Kind.FROZEN)
+                                .toList();
+                if (!troubles.isEmpty() || !wasReady) { // again and again, for a new incarnation
+                    loop.tell(new Input.Troubled(!troubles.isEmpty()));
                 }
-                if (wasReady ? trouble.isPresent() : reasons().isEmpty()) {
-                    wasReady = trouble.isEmpty();
-                    trouble.ifPresentOrElse(
-                            why -> LOG.warn("this node is not ready: {}", why),
-                            () -> LOG.info("this node is ready again"));
-                }
+                log(troubles);
             }
         } catch (InterruptedException _) {
             // The node has stopped.
         }
+    }
+
+    /// The update of a search index is no fault, so it gets no warning.
+    private void log(List<Unready> troubles) {
+        var why = Unready.text(troubles).orElse(null);
+        if (why == null) {
+            if (!wasReady && reasons().isEmpty()) {
+                wasReady = true;
+                hasWarned = false;
+                LOG.info("this node is ready again");
+            }
+            return;
+        }
+        var isFault = troubles.stream().anyMatch(it -> it.kind() != Kind.INDEXING);
+        if (isFault && !hasWarned) {
+            hasWarned = true;
+            LOG.warn("this node is not ready: {}", why);
+        } else if (wasReady) {
+            LOG.info(
+                    "this node is not ready yet: {}. That is normal after a start or a state"
+                            + " transfer, because the index may lack changes",
+                    why);
+        }
+        wasReady = false;
     }
 
     private static void count(AtomicLong checks, boolean holds) {

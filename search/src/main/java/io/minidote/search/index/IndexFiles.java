@@ -46,6 +46,11 @@ final class IndexFiles {
     private static final double MIB = 1 << 20;
     private static final String VERSION = Layout.VERSION + " " + Version.LATEST;
 
+    /// The files are from before an upgrade or a rollback.
+    private static final class OtherVersion extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
     private final Definition definition;
     private final Optional<Path> folder;
     private final Directory directory;
@@ -97,8 +102,18 @@ final class IndexFiles {
             if (folder.isEmpty() || unusable instanceof LockObtainFailedException) {
                 throw unusable;
             }
-            LOG.warn(
-                    "the search index in {} is built again: {}", folder.get(), unusable.toString());
+            if (unusable instanceof OtherVersion) {
+                LOG.info(
+                        "the search index in {} is built again, because another release has"
+                                + " written its files",
+                        folder.get());
+            } else {
+                LOG.warn(
+                        "the search index in {} is built again from the keys, because its files"
+                                + " can't be read: {}",
+                        folder.get(),
+                        unusable.toString());
+            }
             delete(folder.get());
             return new IndexFiles(definition, folder, cache, graphs);
         }
@@ -138,7 +153,7 @@ final class IndexFiles {
         try (var reader = DirectoryReader.open(directory)) {
             var data = reader.getIndexCommit().getUserData();
             if (!VERSION.equals(data.get("version"))) {
-                throw new IOException("its files have the version " + data.get("version"));
+                throw new OtherVersion();
             }
             for (var leaf : reader.leaves()) {
                 leaf.reader().checkIntegrity();
