@@ -284,12 +284,14 @@ record ReplacementConflicts(
         if (!rest.lives()) {
             return rest;
         }
-        return rest.with(
-                Expiry.TYPE,
-                rest.get(Expiry.TYPE)
-                        .without((dot, time) ->
-                                isConcurrent.test(dot)
-                                        && Replacements.isNewer(made, time, dot.replica())));
+        var lives = rest.get(Expiry.TYPE);
+        var left =
+                lives.without((dot, time) ->
+                        isConcurrent.test(dot) && Replacements.isNewer(made, time, dot.replica()));
+        if (!left.equals(lives)) { // an empty result has no other effect that watches see
+            resets.applied(location.expiry(), new Expiry.Operation.Reset(), lives, left);
+        }
+        return rest.with(Expiry.TYPE, left);
     }
 
     private static Stamp seeingOnly(Dot dot) {

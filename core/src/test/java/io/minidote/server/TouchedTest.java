@@ -7,6 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Replacements;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
@@ -197,5 +198,28 @@ class TouchedTest {
         assertThat(b.wanted).anyMatch(Action.Adopt.class::isInstance);
         assertThat(touched(b, before)).isTrue();
         assertThat(touched(b, look(b, "y"))).isFalse();
+    }
+
+    /// The replacement has no effect that changes an object by itself.
+    @Test
+    void anEmptyResultThatRemovesATimeToLiveTouchesItsKey() {
+        var cluster = Cluster.marking("a", "b");
+        var a = cluster.machine("a");
+        var life = new Key<>(SHOP, Bytes.of("x"), Expiry.TYPE);
+        var record = new Key<>(SHOP, Bytes.of("x"), Replacements.TYPE);
+        cluster.isolate("b");
+        var until = cluster.now.plusSeconds(600).toEpochMilli();
+        a.update(add("x"), new Change<>(life, new Expiry.Operation.ExpireAt(until)));
+        cluster.pass(100);
+        cluster.machine("b").update(new Change<>(record, Replacements.Operation.WHOLE));
+        var before = look(a, "x");
+
+        cluster.cut.clear();
+        for (var i = 0; i < 30; i++) {
+            cluster.pass(100);
+        }
+
+        assertThat(a.view.read(life).due()).isEmpty();
+        assertThat(touched(a, before)).isTrue();
     }
 }
