@@ -8,6 +8,9 @@ import io.minidote.cli.server.Server;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +61,22 @@ class ServerTest {
         try (var server = Server.open(configuration());
                 var client = client(server)) {
             assertThat(client.get("k")).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void aNodeServesIfTheDefaultPortForPeersIsInUse() throws IOException {
+        try (var other = new ServerSocket()) {
+            try {
+                other.bind(new InetSocketAddress("127.0.0.1", 7800));
+            } catch (BindException _) {
+                // Another program uses it.
+            }
+            try (var server = Server.open(configuration());
+                    var client = client(server)) {
+                client.set("k", "v");
+                assertThat(client.get("k")).isEqualTo("v");
+            }
         }
     }
 

@@ -150,7 +150,7 @@ final class NodeRuntime implements AutoCloseable {
                 link.get().start(receiver);
             }
         } catch (IOException | RuntimeException failed) {
-            failover.near.end();
+            failover.near.undoStart();
             loop.log().close();
             storage.stoppedCleanly();
             throw failed;

@@ -37,9 +37,15 @@ public final class NearHost implements NearGroup {
     ///
     /// @param limit `peer.near`; empty if the node takes part in no group
     public synchronized void start(HostNode node, Optional<Duration> limit) {
-        member = null; // that of a failed start has ended
         started = new Started(node, limit);
         begin();
+    }
+
+    /// Undoes [#start] after the link has failed to start. The node may then start without a link.
+    public synchronized void undoStart() {
+        end();
+        member = null;
+        started = null;
     }
 
     private void begin() {
