@@ -119,6 +119,11 @@ public final class NewNames {
             List<RecursiveResetMap.Effect> effects,
             RecursiveResetMap before,
             RecursiveResetMap after) {
+        for (var effect : effects) {
+            if (clears(effect)) {
+                noteUnnamedFields(key);
+            }
+        }
         if (effects.size() == 1) {
             var effect = effects.getFirst();
             var replaces =
@@ -136,12 +141,15 @@ public final class NewNames {
         }
     }
 
-    /// The strings of an effect that have to be compared. Records those that it does not name.
+    private static boolean clears(RecursiveResetMap.Effect effect) {
+        return effect instanceof RecursiveResetMap.Effect.Clear
+                || effect instanceof RecursiveResetMap.Effect.ClearWithLives;
+    }
+
+    /// The strings of an effect that have to be compared.
     private List<Bytes> strings(
             Key<?, ?, ?> key, RecursiveResetMap.Effect effect, RecursiveResetMap before) {
-        if (effect instanceof RecursiveResetMap.Effect.Clear
-                || effect instanceof RecursiveResetMap.Effect.ClearWithLives) {
-            noteUnnamedFields(key);
+        if (clears(effect)) {
             return List.of();
         }
         if (effect instanceof RecursiveResetMap.Effect.Assign(BulkList<?> _)

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
-import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.membership.RunHistory.Run;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
@@ -51,12 +50,7 @@ public final class CommonPast {
     public void add(Tagged<Transaction> archived) {
         isWhole |= archived.first().counter() == 1;
         last = archived.last().counter();
-        for (var effect : archived.payload().effects()) {
-            if (effect.effect() instanceof LastWriterWinsRegister.Operation.Assign(var text)
-                    && effect.key().equals(RunHistory.key(replica))) {
-                runs.addAll(RunHistory.read(text).runs());
-            }
-        }
+        RunHistory.announcedBy(archived).ifPresent(announced -> runs.addAll(announced.runs()));
     }
 
     /// Takes the runs of an archived snapshot, for events that the log no longer has.

@@ -6,12 +6,14 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.crdt.LastWriterWinsRegister.Operation;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// The latest runs of one replica. A run lasts from one start of its node to the next.
 ///
@@ -53,12 +55,18 @@ public record RunHistory(List<Run> runs) {
     }
 
     /// The key of a replica's list, in a bucket that clients can't use.
-    public static Key<
-                    LastWriterWinsRegister,
-                    LastWriterWinsRegister.Operation,
-                    LastWriterWinsRegister.Operation>
-            key(ReplicaId replica) {
+    public static Key<LastWriterWinsRegister, Operation, Operation> key(ReplicaId replica) {
         return new Key<>(Upgrade.BUCKET, Bytes.of(PREFIX + replica), LastWriterWinsRegister.TYPE);
+    }
+
+    /// The list of a replica in some data.
+    ///
+    /// @param objects reads an object of that data
+    public static RunHistory stored(
+            ReplicaId replica,
+            Function<Key<LastWriterWinsRegister, Operation, Operation>, LastWriterWinsRegister>
+                    objects) {
+        return read(objects.apply(key(replica)).value());
     }
 
     public static boolean isKey(Key<?, ?, ?> key, ReplicaId replica) {
@@ -77,8 +85,7 @@ public record RunHistory(List<Run> runs) {
         var effects = tagged.payload().effects();
         return tagged.dots() <= DOTS
                         && !effects.isEmpty()
-                        && effects.getFirst().effect()
-                                instanceof LastWriterWinsRegister.Operation.Assign assign
+                        && effects.getFirst().effect() instanceof Operation.Assign assign
                         && isKey(effects.getFirst().key(), tagged.first().replica())
                 ? Optional.of(read(assign.value()))
                 : Optional.empty();

@@ -112,7 +112,7 @@ final class Lineage {
                     .map(has -> new CommonPast.Bounds(has, has));
         }
         var claimed = fork.get().common();
-        var theirs = RunHistory.read(view.read(RunHistory.key(origin)).value());
+        var theirs = RunHistory.stored(origin, view::read);
         if (retirement != null) {
             return Optional.of(runs.get().bounds(claimed, theirs, view.membership()));
         }
@@ -144,7 +144,7 @@ final class Lineage {
                                 }
                             });
         }
-        var theirs = RunHistory.read(view.read(RunHistory.key(origin)).value());
+        var theirs = RunHistory.stored(origin, view::read);
         var fork = past.fork(theirs, view.membership());
         if (fork.isPresent()) {
             var notes = archives.notesOn(archive);

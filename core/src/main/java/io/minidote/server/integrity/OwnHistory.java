@@ -72,7 +72,7 @@ public final class OwnHistory {
 
     /// This replica's own runs.
     public RunHistory runs() {
-        return RunHistory.read(data.get(RunHistory.key(self)).value());
+        return RunHistory.stored(self, data::get);
     }
 
     RunRecords runRecords() {

@@ -257,9 +257,7 @@ final class LeaveHandler {
 
     private Optional<LeaveTicket> ticketOf(ReplicaId member) {
         return LeaveTicket.of(
-                member,
-                data.get(Upgrade.key(member)),
-                RunHistory.read(data.get(RunHistory.key(member)).value()));
+                member, data.get(Upgrade.key(member)), RunHistory.stored(member, data::get));
     }
 
     /// The reachable member whose ticket is the first, if that is another one.

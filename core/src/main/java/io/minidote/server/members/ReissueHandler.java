@@ -62,6 +62,11 @@ final class ReissueHandler {
 
     private record Unstored(Remark remark) implements Obstacle {}
 
+    /// What a request knows about the archive from which its updates come.
+    ///
+    /// @param divergences the points behind which the cluster has other events of other nodes
+    private record Archive(ReissuedDots dots, ArchivedKeys keys, List<Divergence> divergences) {}
+
     private final ReplicaId self;
     private final LifeState life;
     private final Times time;
@@ -71,9 +76,6 @@ final class ReissueHandler {
     private final Writer writer;
     private final Evictor evictor;
     private final ReissueFloor floor;
-
-    /// Those of other nodes, for the present request.
-    private List<Divergence> divergences = List.of();
 
     ReissueHandler(
             ReplicaId self,
@@ -101,7 +103,13 @@ final class ReissueHandler {
             output.reply(request.id(), life.loading());
             return;
         }
-        divergences = request.runs().divergences(self.name(), data.delivered(), this::runsOf);
+        var divergences =
+                request.runs()
+                        .divergences(
+                                self.name(),
+                                data.delivered(),
+                                origin -> RunHistory.stored(origin, data::get));
+        var archive = new Archive(request.dots(), request.keys(), divergences);
         var updates = request.updates();
         var replay = new ArchiveReplay(request.keys());
         var passed = 0;
@@ -111,7 +119,7 @@ final class ReissueHandler {
                 if (passed > 0 && writer.mustAppendFirst()) {
                     break;
                 }
-                obstacle = reissue(request, unsent);
+                obstacle = reissue(archive, unsent);
                 if (obstacle != null) {
                     break;
                 }
@@ -125,13 +133,9 @@ final class ReissueHandler {
         }
         var remarks =
                 obstacle instanceof Unstored(var first)
-                        ? preview(request, first, updates.subList(passed + 1, updates.size()))
+                        ? preview(archive, first, updates.subList(passed + 1, updates.size()))
                         : List.<Remark>of();
         writer.replyUpdated(request.id(), new ReissueResult(passed, remarks));
-    }
-
-    private RunHistory runsOf(ReplicaId origin) {
-        return RunHistory.read(data.get(RunHistory.key(origin)).value());
     }
 
     private boolean isMissing(UnsentUpdate unsent) {
@@ -148,12 +152,12 @@ final class ReissueHandler {
     ///
     /// No member has the updates of a copy. They wait for the copied replica only while they depend
     /// on events that its removal may yet bring.
-    private SortedSet<ReplicaId> unretired(Input.Reissue request, UnsentUpdate unsent) {
+    private SortedSet<ReplicaId> unretired(Archive archive, UnsentUpdate unsent) {
         var update = unsent.update();
         var earlier = new TreeSet<>(unsent.since());
         for (var author :
                 List.of(update.last().replica(), ReissuedDots.original(update).replica())) {
-            var real = request.dots().nameInEffects(author);
+            var real = archive.dots().nameInEffects(author);
             if (real.equals(author) || !data.delivered().covers(update.after().cutTo(author, 0))) {
                 earlier.add(real);
             }
@@ -162,13 +166,13 @@ final class ReissueHandler {
         return earlier;
     }
 
-    private @Nullable Obstacle reissue(Input.Reissue request, UnsentUpdate unsent) {
-        var awaited = unretired(request, unsent);
+    private @Nullable Obstacle reissue(Archive archive, UnsentUpdate unsent) {
+        var awaited = unretired(archive, unsent);
         if (!awaited.isEmpty()) {
             awaited.forEach(this::forget);
             return new NotNow(new Response.Loading("an earlier replica is being forgotten"));
         }
-        return reissue(request, unsent, unsent.update().dots() > Frame.MAX_DOTS, true);
+        return reissue(archive, unsent, unsent.update().dots() > Frame.MAX_DOTS, true);
     }
 
     private void forget(ReplicaId earlier) {
@@ -181,14 +185,14 @@ final class ReissueHandler {
 
     /// @param mayLeave whether lost lives have yet to be left
     private @Nullable Obstacle reissue(
-            Input.Reissue request, UnsentUpdate unsent, boolean inParts, boolean mayLeave) {
+            Archive archive, UnsentUpdate unsent, boolean inParts, boolean mayLeave) {
         if (inParts && !writer.parts.arePossible()) {
             return new NotNow(new Response.Loading(writer.notYet()));
         }
         writer.endShared();
         var update = unsent.update();
         var first = data.nextDot().plus(inParts ? Parts.DOTS : 0);
-        var draft = draft(unsent, first, request.dots(), request.keys());
+        var draft = draft(archive, unsent, first);
         var obstacle = obstacle(unsent, draft);
         if (!(obstacle instanceof NotNow)) {
             floor.hold();
@@ -197,10 +201,10 @@ final class ReissueHandler {
             return obstacle;
         }
         if (mayLeave && !draft.lostLives().isEmpty() && writer.mayWrite(draft.lostLives())) {
-            var refusal = leave(draft.lostLives(), request.dots());
+            var refusal = leave(draft.lostLives(), archive.dots());
             return refusal.isPresent()
                     ? new NotNow(refusal.get())
-                    : reissue(request, unsent, inParts, false);
+                    : reissue(archive, unsent, inParts, false);
         }
         var original = ReissuedDots.original(update);
         var reissued =
@@ -215,7 +219,7 @@ final class ReissueHandler {
                         ? writer.parts.issue(reissued, update.dots(), before(first))
                         : writer.issue(reissued, update.dots()).orElse(null);
         if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
-            return reissue(request, unsent, true, false); // it is too long for a frame
+            return reissue(archive, unsent, true, false); // it is too long for a frame
         }
         if (refusal instanceof Response.Refused(var tooLong)) {
             // Each further attempt would fail too, and hold up all later updates.
@@ -234,19 +238,18 @@ final class ReissueHandler {
                 "the reissue of %s does not end at %s",
                 original,
                 last);
-        request.dots().add(new ReissuedDots.Span(original, last, update.dots()));
+        archive.dots().add(new ReissuedDots.Span(original, last, update.dots()));
         evictor.afterPeers();
         return null;
     }
 
     /// If the client has meanwhile repeated the request at another replica, the draft has no
     /// effects: they are there, and its transaction only records that nothing is missing.
-    private ReissueDraft draft(
-            UnsentUpdate unsent, Dot first, ReissuedDots dots, ArchivedKeys keys) {
+    private ReissueDraft draft(Archive archive, UnsentUpdate unsent, Dot first) {
         var update = unsent.update();
-        for (var point : divergences) {
+        for (var point : archive.divergences()) {
             if (update.after().get(point.of()) > point.common()) {
-                dots.copied(point.of(), point.copy());
+                archive.dots().copied(point.of(), point.copy());
                 update = point.renamed(update);
             }
         }
@@ -254,8 +257,8 @@ final class ReissueHandler {
                 writer.basis(),
                 isAnswered(update) ? update.with(update.payload().only(_ -> false)) : update,
                 unsent.archived(),
-                dots,
-                keys,
+                archive.dots(),
+                archive.keys(),
                 new Stamp(first, first, before(first), ReissuedDots.originalTime(update)),
                 time.expiry(),
                 effect ->
@@ -271,11 +274,11 @@ final class ReissueHandler {
     /// ahead of its turn only if no update before it may still change one of its keys.
     ///
     /// @param later the updates behind that of `first`
-    private List<Remark> preview(Input.Reissue request, Remark first, List<UnsentUpdate> later) {
+    private List<Remark> preview(Archive archive, Remark first, List<UnsentUpdate> later) {
         var remarks = new ArrayList<>(List.of(first));
         var met = new HashSet<>(locations(first.on())); // never iterated
         var changing = new HashSet<Location>(); // never iterated
-        if (!first.isListed() && changesKeys(blindDraft(request, first.on()))) {
+        if (!first.isListed() && changesKeys(blindDraft(archive, first.on()))) {
             changing.addAll(locations(first.on()));
         }
         for (var unsent : later) {
@@ -286,15 +289,15 @@ final class ReissueHandler {
                 continue;
             }
             if (!Collections.disjoint(changing, keys)
-                    || !unretired(request, unsent).isEmpty()
+                    || !unretired(archive, unsent).isEmpty()
                     || !unsent.beginPreview()) {
                 changing.addAll(keys);
                 continue;
             }
             var draft =
                     isFirstOfKeys
-                            ? draft(unsent, data.nextDot(), request.dots(), request.keys())
-                            : blindDraft(request, unsent);
+                            ? draft(archive, unsent, data.nextDot())
+                            : blindDraft(archive, unsent);
             if (changesKeys(draft)) {
                 changing.addAll(keys);
             }
@@ -306,8 +309,9 @@ final class ReissueHandler {
     }
 
     /// A draft without the archived keys, which follow only the updates that are passed.
-    private ReissueDraft blindDraft(Input.Reissue request, UnsentUpdate unsent) {
-        return draft(unsent, data.nextDot(), request.dots(), new ArchivedKeys());
+    private ReissueDraft blindDraft(Archive archive, UnsentUpdate unsent) {
+        var withoutKeys = new Archive(archive.dots(), new ArchivedKeys(), archive.divergences());
+        return draft(withoutKeys, unsent, data.nextDot());
     }
 
     private static boolean changesKeys(ReissueDraft draft) {
