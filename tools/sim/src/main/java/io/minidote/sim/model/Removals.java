@@ -252,7 +252,9 @@ public final class Removals {
         var reported =
                 told.getOrDefault(member, HybridTime.ZERO)
                         .max(contacted.getOrDefault(member, HybridTime.ZERO));
-        if (reported.millis() < end && isSameContent(removal, known)) {
+        if (reported.millis() < end
+                && !commits.everHeld(member).isEmpty()
+                && isSameContent(removal, known)) {
             throw new Mismatch(
                     "%s removes %s, but %s has it with %s, and has reported only the time %d%n%s",
                     commit,
