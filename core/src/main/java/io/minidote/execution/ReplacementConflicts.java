@@ -288,7 +288,7 @@ record ReplacementConflicts(
         var left =
                 lives.without((dot, time) ->
                         isConcurrent.test(dot) && Replacements.isNewer(made, time, dot.replica()));
-        if (!left.equals(lives)) { // an empty result has no other effect that watches see
+        if (lives.hasLifeBeyond(left)) { // an empty result has no other effect that watches see
             resets.applied(location.expiry(), new Expiry.Operation.Reset(), lives, left);
         }
         return rest.with(Expiry.TYPE, left);

@@ -342,6 +342,11 @@ public record Expiry(DotFun<Expiry.Life> lives)
         return !lives.anyMatch(entry -> entry.value().kind() != Kind.BEGUN);
     }
 
+    /// Whether it has a life that `fewer` lacks, and that is more than the mark of a new value.
+    public boolean hasLifeBeyond(Expiry fewer) {
+        return !new Expiry(lives.without(fewer.lives::contains)).onlyMarks();
+    }
+
     /// The expiry without some lives, which are named by the dots and times of their updates. Lives
     /// without a time stay.
     public Expiry without(BiPredicate<Dot, HybridTime> isGone) {
