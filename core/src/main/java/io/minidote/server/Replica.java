@@ -20,6 +20,7 @@ import io.minidote.server.clients.Acknowledgements;
 import io.minidote.server.clients.ClientRequests;
 import io.minidote.server.data.Data;
 import io.minidote.server.data.ExpiryCollector;
+import io.minidote.server.data.ExpiryViews;
 import io.minidote.server.data.KeyPrefetch;
 import io.minidote.server.data.LogReader;
 import io.minidote.server.data.Merges;
@@ -104,6 +105,7 @@ public final class Replica {
     private final Writer writer;
     private final LogReader log;
     private final ExpiryCollector expiryCollector;
+    private final ExpiryViews expiryViews;
     private final StrongHandler strongHandler;
     private final FailoverHandler failover;
     private final ClientRequests clientRequests;
@@ -184,6 +186,7 @@ public final class Replica {
                         lender::shareholder,
                         this::strongPath);
         expiryCollector = new ExpiryCollector(settings, life, peers, time, knowledge, data, writer);
+        expiryViews = new ExpiryViews(settings, time, data);
         var prefetch = new KeyPrefetch(data);
         log = new LogReader(self, time, knowledge, data, writer.evictor, expiryCollector);
         var merges = new Merges(time, knowledge, data);
@@ -499,7 +502,7 @@ public final class Replica {
                         copies,
                         writer,
                         prefetch,
-                        expiryCollector,
+                        expiryViews,
                         lender,
                         rightsHandler,
                         timeHandler,
@@ -669,7 +672,7 @@ public final class Replica {
 
     /// Whether the latest step has left expired keys for the next one, which should follow at once.
     public boolean hasExpiryBacklog() {
-        return expiryCollector.hasBacklog();
+        return expiryViews.hasBacklog();
     }
 
     /// The cluster's time of day at the latest tick.

@@ -7,7 +7,7 @@ import io.minidote.server.clients.AcceptedRequests;
 import io.minidote.server.clients.Acknowledgements;
 import io.minidote.server.clients.ClientRequests;
 import io.minidote.server.data.Data;
-import io.minidote.server.data.ExpiryCollector;
+import io.minidote.server.data.ExpiryViews;
 import io.minidote.server.data.KeyPrefetch;
 import io.minidote.server.data.Resources;
 import io.minidote.server.data.RightsDemand;
@@ -56,7 +56,7 @@ final class Steps {
     private final WriteCopies copies;
     private final Writer writer;
     private final KeyPrefetch prefetch;
-    private final ExpiryCollector expiryCollector;
+    private final ExpiryViews expiryViews;
     private final Lender lender;
     private final RightsHandler rightsHandler;
     private final TimeHandler timeHandler;
@@ -88,7 +88,7 @@ final class Steps {
             WriteCopies copies,
             Writer writer,
             KeyPrefetch prefetch,
-            ExpiryCollector expiryCollector,
+            ExpiryViews expiryViews,
             Lender lender,
             RightsHandler rightsHandler,
             TimeHandler timeHandler,
@@ -118,7 +118,7 @@ final class Steps {
         this.copies = copies;
         this.writer = writer;
         this.prefetch = prefetch;
-        this.expiryCollector = expiryCollector;
+        this.expiryViews = expiryViews;
         this.lender = lender;
         this.rightsHandler = rightsHandler;
         this.timeHandler = timeHandler;
@@ -217,7 +217,7 @@ final class Steps {
         // The first greeting has the floor that the reissue holds.
         inputs.stream().filter(Input.Reissuing.class::isInstance).forEach(router::handle);
         peerReports.followMembers();
-        expiryCollector.made(data.published());
+        expiryViews.made(data.published());
     }
 
     /// Whether the inputs are only the log's answer to the step before. They change nothing in the
@@ -254,8 +254,8 @@ final class Steps {
         peerReports.countOwn();
         data.stabilizeUnopposed();
         data.stabilize(knowledge.advance(data.delivered(), strongHandler.writers()));
-        if (data.hasChanged() || expiryCollector.wantsView()) {
-            expiryCollector.made(data.publish());
+        if (data.hasChanged() || expiryViews.wantsView()) {
+            expiryViews.made(data.publish());
         }
         data.saveIfWanted();
         if (exchange.donor().isWanted()) {
@@ -338,7 +338,7 @@ final class Steps {
                 && exchange.isIdle()
                 && !awaitsReports()
                 && clientRequests.isIdle(soon)
-                && expiryCollector.isIdle(soon)
+                && expiryViews.isIdle(soon)
                 && writer.evictor.isIdle()
                 && strongHandler.isIdle()
                 && failover.isIdle()

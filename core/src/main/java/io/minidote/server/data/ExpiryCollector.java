@@ -23,14 +23,11 @@ import io.minidote.server.life.Work;
 import io.minidote.server.peers.Presence;
 import io.minidote.server.time.MachineClocks;
 import io.minidote.server.time.Times;
-import io.minidote.state.ExpiryFront;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.StablePoint;
-import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +35,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -112,6 +108,7 @@ public final class ExpiryCollector implements ExpiredKeys {
     private final Known knowledge;
     private final Data data;
     private final Issuer issuer;
+    private final SilentMembers silent;
 
     private final Deque<Reached> coming = new ArrayDeque<>();
 
@@ -130,9 +127,6 @@ public final class ExpiryCollector implements ExpiredKeys {
     /// Strong keys stay first in the index until the leader removes them. The search pauses
     /// meanwhile.
     private Instant nextSearch = Instant.MIN;
-
-    /// The clock after a strong transaction that silent members can't deliver, if there is one.
-    private VectorClock undeliverable = VectorClock.EMPTY;
 
     /// The number of delivered events after the last tick.
     private long eventsAtTick;
@@ -153,12 +147,6 @@ public final class ExpiryCollector implements ExpiredKeys {
     /// Whether deferred removals are left that the next tick resumes.
     private boolean isResuming;
 
-    /// The time of the latest view.
-    private HybridTime shown = HybridTime.ZERO;
-
-    /// Whether that view has left expired keys unreported. A snapshot may have counted them since.
-    private boolean isBehind;
-
     public ExpiryCollector(
             Settings settings,
             LifeState life,
@@ -174,6 +162,7 @@ public final class ExpiryCollector implements ExpiredKeys {
         this.knowledge = knowledge;
         this.data = data;
         this.issuer = issuer;
+        silent = new SilentMembers(data, issuer);
     }
 
     /// Number of expired keys that this replica has removed.
@@ -193,7 +182,7 @@ public final class ExpiryCollector implements ExpiredKeys {
                     .ifPresent(group ->
                             knowledge
                                     .island()
-                                    .ifPresent(island -> findUndeliverable(group, island)));
+                                    .ifPresent(island -> silent.findUndeliverable(group, island)));
         }
         if (index().isEmpty()) {
             coming.clear();
@@ -404,7 +393,7 @@ public final class ExpiryCollector implements ExpiredKeys {
 
     /// The content that the reachable members may remove without the silent ones.
     private List<Expired> expiredWithin(Stability.Island island, long moment, int most) {
-        var known = knownElsewhere(island);
+        var known = silent.known(island);
         var names = data.state.newNames();
         names.keep(known);
         var expired = new ArrayList<Expired>();
@@ -466,23 +455,6 @@ public final class ExpiryCollector implements ExpiredKeys {
         return map.get(new Field<>(field, Expiry.TYPE)).due().orElse(0);
     }
 
-    /// The most that silent members can know: the events sent to them, and all events of replicas
-    /// that don't belong to the group.
-    private VectorClock knownElsewhere(Stability.Island island) {
-        var known = new VectorClock[] {island.given()};
-        data.delivered()
-                .forEach((origin, counter) -> {
-                    if (!island.group().contains(origin)) {
-                        known[0] = known[0].with(origin, counter);
-                    }
-                });
-        return data.strong()
-                .group()
-                .filter(group -> isUndeliverable(group, known[0]))
-                .map(group -> known[0].cutTo(group, undeliverable.get(group)))
-                .orElse(known[0]);
-    }
-
     /// The group of strong keys can extend lives like a reachable member.
     private Stability.Island withStrongGroup(Stability.Island island) {
         var group = data.strong().group();
@@ -496,23 +468,6 @@ public final class ExpiryCollector implements ExpiredKeys {
                 passed.compareTo(island.time()) < 0 ? passed : island.time(),
                 island.stable().meet(head.after().with(group.get(), head.counter())),
                 island.given());
-    }
-
-    /// Entries of the group may reach a silent member unnoticed. But it can deliver none that
-    /// depends on an event that it can't know. If there is no such event, this replica issues one.
-    private void findUndeliverable(ReplicaId group, Stability.Island island) {
-        var known = knownElsewhere(island).with(group, data.delivered().get(group));
-        if (!isUndeliverable(group, known)) {
-            var head = data.head(group);
-            undeliverable = head.after().with(group, head.counter());
-        }
-        if (known.covers(data.delivered())) {
-            issuer.perform(Duty.once(Work.MAINTAIN, () -> new Transaction.Changes(List.of())));
-        }
-    }
-
-    private boolean isUndeliverable(ReplicaId group, VectorClock known) {
-        return undeliverable.get(group) > 0 && !known.covers(undeliverable);
     }
 
     /// The undone totals of counters need not wait for silent members: no member can add to the
@@ -577,59 +532,6 @@ public final class ExpiryCollector implements ExpiredKeys {
     private boolean isKnown(Location location, Slot slot, VectorClock stable) {
         return slot.get(Expiry.TYPE).isStable(stable)
                 && index().leftovers().isStable(location, stable);
-    }
-
-    /// Whether a new view is needed although nothing has changed: because content has expired,
-    /// because a clock was corrected, or because the members wait for a report of a later time.
-    public boolean wantsView() {
-        var now = time.expiry().millis();
-        if (hasBacklog() || shown.millis() - now > MachineClocks.CLOSE.toMillis()) {
-            return true;
-        }
-        // A scoped edge can't know whether the hubs wait for its time.
-        if (!data.scope().isAll()
-                && now - shown.millis()
-                        > Math.max(
-                                settings.expiring().delay().toMillis(),
-                                settings.limits().helloEvery().toMillis())) {
-            return true;
-        }
-        if (index().isEmpty()) {
-            return false;
-        }
-        var keys = index().keys();
-        return hasCome(keys.after(shown.millis()), now)
-                || hasCome(index().nextHidden(), now)
-                || now - shown.millis() > settings.expiring().delay().toMillis()
-                        && (keys.isAnyDue(now) || index().maps().isAnyDue(now));
-    }
-
-    /// Whether more keys have expired than the views so far have counted and reported.
-    public boolean hasBacklog() {
-        return isBehind || data.state.counted().isPaused();
-    }
-
-    /// True if nothing expires within `soon`, and nothing expired can be removed.
-    public boolean isIdle(Duration soon) {
-        if (index().isEmpty()) {
-            return true;
-        }
-        var then = time.expiry().millis() + soon.toMillis();
-        return !index().keys().isAnyDue(then)
-                && !index().maps().isAnyDue(then)
-                && !hasCome(index().nextHidden(), then);
-    }
-
-    private static boolean hasCome(OptionalLong millis, long now) {
-        return millis.isPresent() && millis.getAsLong() <= now;
-    }
-
-    public void made(View view) {
-        shown = view.time();
-        isBehind = data.state.counted().isPaused();
-        var front = isBehind ? data.state.counted() : ExpiryFront.at(shown.millis());
-        data.followers.made(view, front, index());
-        index().hide(front, data.state);
     }
 
     /// A merged state brings a new index.
