@@ -270,12 +270,14 @@ final class ExpiryRules {
         clear(key);
     }
 
-    /// Removes all content of a key, and leaves no life behind.
+    /// Removes all content of a key, and its life unless that [stays][OpenKey#lifeStays].
     void evict(OpenKey key) {
         collects = true;
         key.isBegun = true;
         for (var type : key.seen.expiring()) {
-            reset(key, type);
+            if (type != Expiry.TYPE || !key.lifeStays) {
+                reset(key, type);
+            }
         }
     }
 

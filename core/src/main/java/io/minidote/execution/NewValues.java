@@ -42,9 +42,18 @@ import org.jspecify.annotations.Nullable;
 public final class NewValues {
 
     /// A value of this replica that loses against the document of a peer.
-    ///
-    /// @param hasOnlyLife whether the document's record removes the content
-    public record Loser(Location location, boolean hasOnlyLife) {}
+    public record Loser(Location location, Rest rest) {}
+
+    /// The part of a [Loser] that its replica removes.
+    public enum Rest {
+        ALL,
+
+        /// The document's record removes the content.
+        LIFE,
+
+        /// The document has seen the time to live, so its transaction keeps or removes that.
+        CONTENT
+    }
 
     /// The content that has to go before the state of a peer is merged.
     public record Displaced(List<Expired> expired, List<Loser> losers) {
@@ -89,7 +98,7 @@ public final class NewValues {
                 if (made.value().isDocument()
                         && !mine.contains(made.dot())
                         && own.losesLife(_ -> false, made.replica(), made.value().time())) {
-                    losers.add(new Loser(own.location(), true));
+                    losers.add(new Loser(own.location(), Rest.LIFE));
                     return;
                 }
             }
@@ -181,10 +190,16 @@ public final class NewValues {
                     ? conflicts.losesLife(tagged.seen()::contains, by, made)
                     : conflicts.givesWay(tagged.seen()::contains, by, made)) {
                 beaten = beaten.isEmpty() ? new ArrayList<>(1) : beaten;
-                beaten.add(new Loser(at, isRecorded));
+                beaten.add(new Loser(at, isRecorded ? Rest.LIFE : rest(slot, tagged.seen())));
             }
         }
         return beaten;
+    }
+
+    private static Rest rest(Slot slot, VectorClock seen) {
+        return slot.deadline() != Long.MAX_VALUE && slot.get(Expiry.TYPE).isStable(seen)
+                ? Rest.CONTENT
+                : Rest.ALL;
     }
 
     /// The time of an effect's section, which is earlier than that of the later ones.

@@ -67,7 +67,7 @@ public final class OpenKey {
     /// Whether the request changes content here, and not only the time to live.
     boolean isBegun;
 
-    /// Whether the request removes only some of its expired content, so that the life must stay.
+    /// Whether the life must stay, because it also belongs to content that the request leaves.
     boolean lifeStays;
 
     /// Whether its expired content stays for others to remove. That holds if the request adds to a

@@ -137,8 +137,10 @@ record ReplacementConflicts(
     private Optional<DotFun.Entry<HybridTime>> ownLoser(
             Predicate<Dot> saw, ReplicaId by, HybridTime since) {
         var assignments = new ArrayList<>(roots(shown));
-        records(shown).forEach(it -> assignments.add(timed(it.dot(), it.value().time())));
         strings(shown).forEach(it -> assignments.add(timed(it.dot(), it.value().time())));
+        // The document's transaction removes those that it has seen, and uncovers older ones.
+        assignments.removeIf(it -> saw.test(it.dot()));
+        records(shown).forEach(it -> assignments.add(timed(it.dot(), it.value().time())));
         return assignments.stream()
                 .max(BY_TIME)
                 .filter(it -> isOwn(it.dot()) && !saw.test(it.dot()) && isOlder(it, by, since))

@@ -420,10 +420,15 @@ public final class TransactionBuilder implements Writing {
     public void giveWay(List<NewValues.Loser> losers) {
         for (var loser : losers) {
             var key = keys.open(loser.location().bucket(), loser.location().key());
-            if (loser.hasOnlyLife()) {
-                var _ = rules.live(key, new Expiry.Operation.Reset());
-            } else {
-                rules.evict(key);
+            switch (loser.rest()) {
+                case LIFE -> {
+                    var _ = rules.live(key, new Expiry.Operation.Reset());
+                }
+                case CONTENT -> {
+                    key.lifeStays = true;
+                    rules.evict(key);
+                }
+                case ALL -> rules.evict(key);
             }
         }
     }

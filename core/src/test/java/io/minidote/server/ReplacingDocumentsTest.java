@@ -33,12 +33,19 @@ class ReplacingDocumentsTest {
     private static final Change<?, ?, ?> WHOLE =
             new Change<>(new Key<>(KEY, KEY, Replacements.TYPE), Replacements.Operation.WHOLE);
 
+    private static final Key<StringValue, StringValue.Operation, StringValue.Effect> STRING =
+            new Key<>(KEY, KEY, StringValue.TYPE);
+
+    /// Replaces no value of another type, like `JSON.SET` with `NX`.
+    private static final Change<?, ?, ?> ROOT =
+            new Change<>(
+                    new Key<>(KEY, KEY, JsonDocument.TYPE),
+                    new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("1")));
+
     private static final Intent DOCUMENT =
             Change.all(
                     List.of(
-                            new Change<>(
-                                    new Key<>(KEY, KEY, JsonDocument.TYPE),
-                                    new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("1"))),
+                            ROOT,
                             new Change<>(
                                     new Key<>(KEY, KEY, Replacements.TYPE),
                                     Replacements.Operation.DOCUMENT)));
@@ -105,5 +112,59 @@ class ReplacingDocumentsTest {
         return new Change<>(
                 new Key<>(KEY, KEY, RecursiveResetMap.TYPE),
                 new RecursiveResetMap.Operation.Update(new Field<>(KEY, type).change(operation)));
+    }
+
+    @Test
+    void aValueThatTheDocumentHasDeletedDoesNotShieldAnOlderOne() {
+        var deletion =
+                Change.all(List.of(new Change<>(STRING, StringValue.TYPE.reset().orElseThrow())));
+        var batch = Batch.of(List.of(deletion, DOCUMENT));
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        cluster.cut.add("ab");
+        cluster.machine("a").update(set("older"));
+        cluster.pass(10);
+        b.update(set("deleted"));
+        cluster.pass(10);
+
+        b.ask(id -> new Input.Updates(id, VectorClock.EMPTY, Instant.MAX, batch));
+
+        assertOnlyDocument(cluster, Long.MAX_VALUE);
+        assertThat(cluster.machine("a").replica.lostWrites().count()).isEqualTo(1);
+    }
+
+    @Test
+    void aDocumentKeepsItsTimeToLiveWhenAnOlderValueGivesWay() {
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        var until = cluster.now.plusSeconds(600).toEpochMilli();
+        cluster.cut.add("ab");
+        cluster.machine("a").update(set("older"));
+        cluster.pass(10);
+        b.update(ROOT, expireAt(until));
+        cluster.pass(10);
+
+        b.update(VectorClock.EMPTY, DOCUMENT);
+
+        assertOnlyDocument(cluster, until);
+    }
+
+    private static void assertOnlyDocument(Cluster cluster, long deadline) {
+        cluster.cut.clear();
+        cluster.settle();
+        for (var machine : cluster.machines.values()) {
+            var slot = machine.view.objects().slot(KEY, KEY);
+            assertThat(slot.types(machine.view.time())).containsExactly(JsonDocument.TYPE);
+            assertThat(slot.deadline()).isEqualTo(deadline);
+        }
+    }
+
+    private static Change<?, ?, ?> set(String value) {
+        return new Change<>(STRING, new StringValue.Operation.Assign(Bytes.of(value)));
+    }
+
+    private static Change<?, ?, ?> expireAt(long millis) {
+        return new Change<>(
+                new Key<>(KEY, KEY, Expiry.TYPE), new Expiry.Operation.ExpireAt(millis));
     }
 }
