@@ -80,6 +80,9 @@ public final class OpenKey {
     /// How the request replaces its whole value; null if that needs no record.
     Replacements.@Nullable Operation replacement;
 
+    /// Whether the request has emptied it before a change of its document.
+    boolean hasNewDocument;
+
     /// Whether the result of that replacement was empty.
     boolean isReplacedByNothing;
 

@@ -174,7 +174,10 @@ record ReplacementDraft(TransactionBuilder request, OpenKey key) {
             effect = new Operation.Whole(lacksOwnUpdates() ? List.of() : resets(types));
         } else if (isBehind()) {
             // A new key has no time to live that it could keep.
-            var isNew = !key.seen.showsAny(request.rules.time);
+            var isNew =
+                    !key.seen.showsAny(request.rules.time)
+                            || key.hasNewDocument
+                                    && request.rules.types(key).equals(List.of(JsonDocument.TYPE));
             if (isNew) {
                 // Its record drops the earlier ones, so their expired fields must not stay.
                 request.rules.clearHidden(key);

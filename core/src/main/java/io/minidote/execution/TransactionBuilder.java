@@ -11,6 +11,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.Replacements;
@@ -349,6 +350,9 @@ public final class TransactionBuilder implements Writing {
         }
         if (open.replacement != null) {
             new ReplacementDraft(this, open).follow(key.type(), operation);
+        }
+        if (key.type() == JsonDocument.TYPE && open.isBegun && rules.types(open).isEmpty()) {
+            open.hasNewDocument = true;
         }
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);

@@ -80,6 +80,31 @@ class DocumentConflictsTest extends OneDoor {
         }
     }
 
+    @Test
+    void aDocumentAtAKeyThatItsTransactionHasEmptiedGetsNoOlderTimeToLive() throws IOException {
+        try (var here = open(replicas.node("a"));
+                var there = open(replicas.node("b"));
+                var a = client(here);
+                var b = client(there)) {
+            for (var older : new String[] {"SET k older EX 9000", "EXPIRE k 9000"}) {
+                for (var removal : new String[] {"DEL k", "RENAME k other"}) {
+                    run(a, "SET k first");
+                    replicas.cut();
+                    run(a, older);
+                    replicas.pass(Duration.ofMinutes(1));
+                    run(b, "MULTI; " + removal + "; JSON.SET k $ 1; EXEC");
+                    replicas.heal();
+                    for (var client : new RespClient[] {a, b}) {
+                        assertThat(client.ask("JSON.GET", "k")).isEqualTo("\"1\"");
+                        assertThat(client.ask("TTL", "k"))
+                                .as("%s, %s", older, removal)
+                                .isEqualTo(":-1");
+                    }
+                }
+            }
+        }
+    }
+
     private void concurrently(RespClient a, String atA, RespClient b, String atB)
             throws IOException {
         replicas.pass(Duration.ofMinutes(1));
