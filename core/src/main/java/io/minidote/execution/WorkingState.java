@@ -436,15 +436,17 @@ public final class WorkingState implements BaseState {
     /// Applies effects. Those that follow each other at one key read and write its record once.
     void apply(List<Effect<?, ?, ?>> effects, IntFunction<Stamp> stamps, ChangeListener changed) {
         var next = 0;
-        Map<Location, Slot> replaced = Collections.emptyMap(); // never iterated
+        Map<Location, Slot> found = Collections.emptyMap(); // never iterated
+        var hasGap = !effects.isEmpty() && stamps.apply(effects.getFirst().offset()).hasGap();
         List<Map.Entry<Location, Stamp>> waiting = List.of();
         while (next < effects.size()) {
             var location = Location.of(effects.get(next).key());
             var before = slot(location);
-            if (before.has(Replacements.TYPE)) {
-                replaced = replaced.isEmpty() ? new HashMap<>() : replaced;
-                replaced.putIfAbsent(location, before);
+            if (hasGap || before.has(Replacements.TYPE)) {
+                found = found.isEmpty() ? new HashMap<>() : found;
+                found.putIfAbsent(location, before);
             }
+            var shown = found.getOrDefault(location, before);
             var after = before;
             List<LostWrites.DocumentUpdate> updates = List.of();
             var joined = JoinedEffects.count(before, effects, next);
@@ -463,9 +465,8 @@ public final class WorkingState implements BaseState {
                     changed.add(effect.key(), after.isLeftBy(effect));
                 }
                 var stamp = stamps.apply(effect.offset());
-                after = apply(after, effect, stamp);
+                after = apply(after, effect, stamp, shown);
                 if (ReplacementConflicts.concern(effect, after)) {
-                    var shown = replaced.getOrDefault(location, before);
                     after = conflicts(location, shown, changed).after(effect, stamp, after);
                     if (ReplacementConflicts.waits(effect)) {
                         waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
@@ -511,8 +512,9 @@ public final class WorkingState implements BaseState {
                 });
     }
 
+    /// @param shown the objects before the transaction, if its stamps have a gap
     private <S extends Crdt<S, O, E>, O, E> Slot apply(
-            Slot slot, Effect<S, O, E> effect, Stamp stamp) {
+            Slot slot, Effect<S, O, E> effect, Stamp stamp, Slot shown) {
         var type = effect.key().type();
         if (isDeleted(slot, type, stamp)) {
             skip(slot, effect, stamp);
@@ -526,8 +528,11 @@ public final class WorkingState implements BaseState {
         if (effect.effect() instanceof RecursiveResetMap.Effect.Remove removal
                 && before instanceof RecursiveResetMap map) {
             var deletion = new DotFun.Entry<>(stamp.dot(), stamp.time());
-            removal.deletions()
-                    .forEach(name -> noteDeleted(effect.key(), name, map, deletion, stamp.past()));
+            for (var name : removal.deletions()) {
+                if (!stamp.hasGap() || hasUnseenWrite(shown, name, stamp)) {
+                    noteDeleted(effect.key(), name, map, deletion, stamp.past());
+                }
+            }
         }
         var changed = slot.with(type, after);
         return type == Deletions.TYPE
@@ -538,6 +543,13 @@ public final class WorkingState implements BaseState {
                         stamp.dot().replica(),
                         stamp.time())
                 : changed;
+    }
+
+    /// Whether a field has a write of this replica that a transaction had not seen. After a gap, no
+    /// clock tells such a write from one of the transaction itself.
+    private boolean hasUnseenWrite(Slot shown, Bytes field, Stamp stamp) {
+        var string = shown.get(RecursiveResetMap.TYPE).get(new Field<>(field, StringValue.TYPE));
+        return lostWrites.isPresent() && lostWrites.get().hasUnseen(string, stamp.seen());
     }
 
     /// Records that a winning deletion has removed a string in a map.

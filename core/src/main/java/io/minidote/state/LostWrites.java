@@ -278,6 +278,11 @@ public final class LostWrites {
         }
     }
 
+    /// Whether a string has a write of this replica that a clock lacks.
+    public boolean hasUnseen(StringValue string, VectorClock clock) {
+        return hasOwn(StringValue.TYPE, string, clock.get(self));
+    }
+
     /// An assignment to the whole object that has lost before cannot lose again. But a document may
     /// still show other updates of this replica.
     private boolean isNoted(Crdt<?, ?, ?> state) {

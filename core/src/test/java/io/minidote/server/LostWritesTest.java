@@ -369,4 +369,41 @@ class LostWritesTest {
 
         assertThat(told(a)).isEmpty();
     }
+
+    @Test
+    void aFieldThatItsOwnInteractiveTransactionDeletesIsNotLost() {
+        for (var write : List.of(hset("f", "temporary"), hincr("f"))) {
+            a.update(hset("f", "1"));
+            commitAround(hset("g", "meanwhile"), write, hdel("f"));
+            commitAround(hset("g", "meanwhile"), write, set("between"), hdel("f"));
+            commitAround(hset("g", "meanwhile"), write, delete());
+        }
+        cluster.settle();
+        assertThat(told(a)).noneMatch(it -> it.startsWith("map_rr f"));
+        a.restart();
+        assertThat(told(a)).noneMatch(it -> it.startsWith("map_rr f"));
+    }
+
+    @Test
+    void aFieldThatAnInteractiveTransactionDeletesUnseenIsListedOnce() {
+        commitAround(hset("f", "meanwhile"), hset("f", "temporary"), hdel("f"));
+        commitAround(hset("g", "meanwhile"), hdel("g"));
+        assertThat(told(a)).containsExactly("map_rr f meanwhile a", "map_rr g meanwhile a");
+    }
+
+    /// Commits an interactive transaction that began before another update of its replica.
+    private void commitAround(Change<?, ?, ?> meanwhile, Change<?, ?, ?>... changes) {
+        var opened = a.ask(id -> new Input.Open(id, VectorClock.EMPTY, cluster.now.plusSeconds(5)));
+        a.update(meanwhile);
+        var number = ((Response.Opened) opened).transaction();
+        a.ask(id -> new Input.Commit(id, number, Change.all(List.of(changes))));
+    }
+
+    private static Change<?, ?, ?> hincr(String field) {
+        var string = new Field<>(Bytes.of(field), StringValue.TYPE);
+        var increment = new StringValue.Operation.Increment(1);
+        return new Change<>(
+                key(RecursiveResetMap.TYPE),
+                new RecursiveResetMap.Operation.Update(string.change(increment)));
+    }
 }

@@ -43,7 +43,11 @@ public record Stamp(Dot dot, Dot first, VectorClock seen, HybridTime time) {
 
     /// The view, with the earlier effects of the transaction if they follow it without a gap.
     public VectorClock past() {
-        var hasNoGap = seen.get(dot.replica()) >= first.counter() - 1;
-        return hasNoGap ? seen.with(dot.replica(), dot.counter() - 1) : seen;
+        return hasGap() ? seen : seen.with(dot.replica(), dot.counter() - 1);
+    }
+
+    /// Whether the view lacks earlier events of its own replica.
+    public boolean hasGap() {
+        return seen.get(dot.replica()) < first.counter() - 1;
     }
 }
