@@ -465,7 +465,11 @@ public final class WorkingState implements BaseState {
                     changed.add(effect.key(), after.isLeftBy(effect));
                 }
                 var stamp = stamps.apply(effect.offset());
+                var deadline = after.deadline();
                 after = apply(after, effect, stamp, shown);
+                if (effect.beginsValue() && after.deadline() != deadline) {
+                    changed.add(effect.key(), false); // the mark has replaced a life
+                }
                 if (ReplacementConflicts.concern(effect, after)) {
                     after = conflicts(location, shown, changed).after(effect, stamp, after);
                     if (ReplacementConflicts.waits(effect)) {

@@ -222,4 +222,31 @@ class TouchedTest {
         assertThat(a.view.read(life).due()).isEmpty();
         assertThat(touched(a, before)).isTrue();
     }
+
+    /// The mark of the empty result replaces the life that the removal has left behind.
+    @Test
+    void aMarkThatRemovesATimeToLiveTouchesItsKey() {
+        var cluster = Cluster.marking("a", "b", "c");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        var life = new Key<>(SHOP, Bytes.of("x"), Expiry.TYPE);
+        var set = new Key<>(SHOP, Bytes.of("x"), AddWinsSet.TYPE);
+        var record = new Key<>(SHOP, Bytes.of("x"), Replacements.TYPE);
+        var until = cluster.now.plusSeconds(600).toEpochMilli();
+        a.update(add("x"), new Change<>(life, new Expiry.Operation.ExpireAt(until)));
+        cluster.settle();
+        cluster.cutOff("c");
+        cluster.cut.add("ab");
+        a.update(add("x", "concurrent"));
+        b.update(new Change<>(set, AddWinsSet.TYPE.reset().orElseThrow()));
+        cluster.pass(100);
+        assertThat(a.view.read(life).due()).hasValue(until);
+        var before = look(a, "x");
+
+        b.update(new Change<>(record, Replacements.Operation.WHOLE));
+        cluster.pass(100);
+
+        assertThat(a.view.read(life).due()).isEmpty();
+        assertThat(touched(a, before)).isTrue();
+    }
 }

@@ -31,7 +31,8 @@ public final class NothingUntold extends Checker {
 
     /// The objects of a transaction.
     ///
-    /// @param optional the expiries whose reset may have met only the mark of a new value
+    /// @param optional the expiries whose reset may have met only the mark of a new value, or whose
+    ///   mark may have replaced a life
     /// @param replaced the keys at which it may undo a concurrent replacement, of any type
     private record Changed(
             Set<Key<?, ?, ?>> required, Set<Key<?, ?, ?>> optional, Set<Location> replaced) {
@@ -88,6 +89,9 @@ public final class NothingUntold extends Checker {
                 objects.replaced.add(Location.of(key));
             } else if (effect.beginsValue()) {
                 marked.add(key);
+                if (key.type() == Expiry.TYPE) {
+                    objects.optional.add(key);
+                }
             } else if (effect.effect() instanceof Expiry.Operation.Reset && marked.contains(key)) {
                 objects.optional.add(key);
             } else {
