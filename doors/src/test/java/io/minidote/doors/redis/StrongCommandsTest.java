@@ -136,6 +136,51 @@ class StrongCommandsTest {
     }
 
     @Test
+    void aWatchedFieldThatExpiresOnTheWayToTheLeaderFailsATransaction() throws Exception {
+        doors.replicas.stopTime();
+        var node = doors.replicas.node("b");
+        for (var key : List.of("s:k", "k")) {
+            check(b, "HSET %s lease 1 other 2".formatted(key), ":2");
+            check(b, "HPEXPIRE %s 900 FIELDS 1 lease".formatted(key), "[:1]");
+            check(b, "WATCH %s; MULTI; INCR s:n".formatted(key), "+OK; +OK; +QUEUED");
+            doors.replicas.lag("a");
+            var asked = node.updates() + node.forwarded.size();
+            send(b, "EXEC");
+            until(() -> node.updates() + node.forwarded.size() > asked);
+            doors.passSeconds(1);
+            doors.replicas.reconnect();
+            assertThat(b.answer()).as(key).isEqualTo("nil array");
+
+            check(
+                    b,
+                    "WATCH %s; MULTI; SET s:done 1; EXEC".formatted(key),
+                    "+OK; +OK; +QUEUED; [+OK]");
+        }
+    }
+
+    @Test
+    void aTransactionThatWatchesLivingFieldsRunsOnceAndInOrder() throws IOException {
+        check(c, "SUBSCRIBE news", "[subscribe, news, :1]");
+        check(
+                b,
+                "HSET s:k lease 1; HEXPIRE s:k 600 FIELDS 1 lease; WATCH s:k; MULTI; INCR s:n; INCR n; PUBLISH news one; PING; EXEC; INCR s:n; PUBLISH news two",
+                ":1; [:1]; +OK; +OK; +QUEUED; +QUEUED; +QUEUED; +QUEUED; [:1, :1, :1, +PONG]; :2; :1");
+        assertThat(replies(c, 2)).isEqualTo("[message, news, one]; [message, news, two]");
+        assertThat(b.ask("INFO", "commandstats")).contains("cmdstat_incr:calls=3,");
+
+        check(b, "WATCH s:k; MULTI; INCR n", "+OK; +OK; +QUEUED");
+        doors.replicas.lag("b");
+        check(doors.client("a"), "HSET s:k other 2", ":1");
+        send(b, "EXEC");
+        doors.replicas.reconnect();
+        assertThat(b.answer()).isEqualTo("nil array");
+
+        check(b, "WATCH s:k; MULTI; INCR n", "+OK; +OK; +QUEUED");
+        cut();
+        assertThat(b.ask("EXEC")).contains("NOQUORUM");
+    }
+
+    @Test
     void aScriptWithUndeclaredKeysRunsOnceAndPublishesOnce() throws IOException {
         check(c, "SUBSCRIBE news", "[subscribe, news, :1]");
         check(

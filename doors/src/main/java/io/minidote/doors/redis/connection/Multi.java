@@ -434,11 +434,15 @@ final class Multi extends WriterCall {
     }
 
     @Override
+    public boolean needsTurn() {
+        return WatchCall.hasExpiringField(watched);
+    }
+
+    @Override
     public Forwarded forwarded() {
         queue.forEach(each -> runners.here().forwards(each.route(), each.request()));
         var marks = WatchCall.marks(watched);
-        var now = client.door().replica().now().toEpochMilli();
-        return marks == null || WatchCall.hasFieldExpired(watched, now)
+        return marks == null
                 ? new Forwarded(Forwarded.Kind.UNWATCHABLE, requests(), List.of())
                 : new Forwarded(Forwarded.Kind.TRANSACTION, requests(), marks);
     }

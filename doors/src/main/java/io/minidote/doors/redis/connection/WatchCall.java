@@ -46,13 +46,13 @@ final class WatchCall extends WriterCall {
     static boolean touched(List<WatchCall> calls, Writing writing) {
         var all = marks(calls);
         return all == null
-                || hasFieldExpired(calls, writing.expiredUpTo())
+                || calls.stream().anyMatch(call -> call.fieldsUntil <= writing.expiredUpTo())
                 || writing.conditions().touched(all);
     }
 
-    /// Whether a field that these calls have seen has expired by `millis`.
-    static boolean hasFieldExpired(List<WatchCall> calls, long millis) {
-        return calls.stream().anyMatch(call -> call.fieldsUntil <= millis);
+    /// Whether a field that these calls have seen has a time to live. Their marks don't tell that.
+    static boolean hasExpiringField(List<WatchCall> calls) {
+        return calls.stream().anyMatch(call -> call.fieldsUntil != View.NEVER);
     }
 
     /// The marks of these calls; null if one of them has not run.

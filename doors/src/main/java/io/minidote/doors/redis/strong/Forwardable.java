@@ -21,6 +21,12 @@ public interface Forwardable {
         return false;
     }
 
+    /// Whether it has a condition that [#forwarded] can't express. Its own replica then runs it in
+    /// the group, which costs one more round trip. It is final once [#awaitsWriter] is false.
+    default boolean needsTurn() {
+        return false;
+    }
+
     Forwarded forwarded();
 
     /// Counts it, and shows it to the monitors of its own door.

@@ -24,7 +24,7 @@ public record Forwarded(Kind kind, List<Request> requests, List<ReadMark> watche
         COMMAND,
         TRANSACTION,
 
-        /// A transaction that fails, because its WATCH was refused, or a watched field has expired.
+        /// A transaction that fails, because its WATCH was refused.
         UNWATCHABLE
     }
 

@@ -93,10 +93,13 @@ public final class StrongPipeline {
                 if (sent > 0) {
                     return;
                 }
-                if (steps.element().placement == Placement.LEADER) {
-                    prepare(steps.element());
-                } else {
+                var next = steps.element();
+                if (next.placement != Placement.LEADER) {
                     runLocally();
+                } else if (next.call().needsTurn()) {
+                    runInGroup(steps.remove());
+                } else {
+                    prepare(next);
                 }
             }
         }
@@ -161,7 +164,9 @@ public final class StrongPipeline {
             if (++passed > MOST || bytes > MOST_BYTES) {
                 break;
             }
-            if (step.placement == Placement.LEADER && isPrepared(step)) {
+            if (step.placement == Placement.LEADER
+                    && isPrepared(step)
+                    && !step.call().needsTurn()) {
                 count = passed;
             } else if (step.placement != Placement.EITHER) {
                 break;
@@ -253,13 +258,22 @@ public final class StrongPipeline {
 
     /// Outside a batch, the replica can hand a step to the group, and run it itself if the group is
     /// silent. A forwarded command would have an unknown result then.
-    private void runAlone(PipelineStep step) {
+    private void runAlone(PipelineStep step, Intent intent) {
         asker.replica()
                 .update(
                         asker.seen(),
                         asker.deadline(),
-                        step.intent,
+                        intent,
                         sending(true, response -> ranAlone(step, response)));
+    }
+
+    private void runInGroup(PipelineStep step) {
+        runAlone(
+                step,
+                step.intent.instead(writing -> {
+                    writing.conditions().requireStrong();
+                    return step.intent.on(writing);
+                }));
     }
 
     private void ranAlone(PipelineStep step, Response response) {
@@ -290,7 +304,7 @@ public final class StrongPipeline {
         }
         if (batch.wantsGroup()) {
             run.subList(completed + 1, run.size()).reversed().forEach(steps::addFirst);
-            runAlone(run.get(completed));
+            runAlone(run.get(completed), run.get(completed).intent);
         } else if (completed < run.size()) {
             var diverted = run.get(completed);
             diverted.placement =
