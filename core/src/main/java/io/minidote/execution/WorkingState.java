@@ -7,18 +7,10 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
-import io.minidote.crdt.Deletions;
-import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlySet;
-import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.Replacements;
-import io.minidote.crdt.StringValue;
-import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.crdt.json.JsonEffect;
 import io.minidote.membership.Folds;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
@@ -44,11 +36,7 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -328,14 +316,6 @@ public final class WorkingState implements BaseState {
         return membership.joins().size() == 1 && strong().group().isEmpty();
     }
 
-    private void noteFields(
-            Key<?, ?, ?> key, Object effect, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
-        if (effect instanceof RecursiveResetMap.Effect change && !isAlone()) {
-            newNames.noteFields(
-                    key, List.of(change), (RecursiveResetMap) before, (RecursiveResetMap) after);
-        }
-    }
-
     /// Adds all keys to the empty indexes.
     void index(Objects all) {
         for (var bucket : all.buckets()) {
@@ -433,195 +413,9 @@ public final class WorkingState implements BaseState {
         return tagged.payload().sections().stamps(tagged.first(), tagged.seen(), time);
     }
 
-    /// Applies effects. Those that follow each other at one key read and write its record once.
+    /// Applies the effects of one transaction.
     void apply(List<Effect<?, ?, ?>> effects, IntFunction<Stamp> stamps, ChangeListener changed) {
-        var next = 0;
-        Map<Location, Slot> found = Collections.emptyMap(); // never iterated
-        var hasGap = !effects.isEmpty() && stamps.apply(effects.getFirst().offset()).hasGap();
-        List<Map.Entry<Location, Stamp>> waiting = List.of();
-        while (next < effects.size()) {
-            var location = Location.of(effects.get(next).key());
-            var before = slot(location);
-            if (hasGap || before.has(Replacements.TYPE)) {
-                found = found.isEmpty() ? new HashMap<>() : found;
-                found.putIfAbsent(location, before);
-            }
-            var shown = found.getOrDefault(location, before);
-            var after = before;
-            List<LostWrites.DocumentUpdate> updates = List.of();
-            var joined = JoinedEffects.count(before, effects, next);
-            if (joined > 0) {
-                after =
-                        JoinedEffects.apply(
-                                before, effects.subList(next, next + joined), stamps, changed);
-                next += joined;
-            }
-            for (; next < effects.size(); next++) {
-                var effect = effects.get(next);
-                if (!location.is(effect.key().bucket(), effect.key().key())) {
-                    break;
-                }
-                if (!after.hides(effect)) {
-                    changed.add(effect.key(), after.isLeftBy(effect));
-                }
-                var stamp = stamps.apply(effect.offset());
-                var deadline = after.deadline();
-                after = apply(after, effect, stamp, shown);
-                if (effect.beginsValue() && after.deadline() != deadline) {
-                    changed.add(effect.key(), false); // the mark has replaced a life
-                }
-                if (ReplacementConflicts.concern(effect, after)) {
-                    after = conflicts(location, shown, changed).after(effect, stamp, after);
-                    if (ReplacementConflicts.waits(effect)) {
-                        waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
-                        waiting.add(Map.entry(location, stamp));
-                    }
-                }
-                if (effect.effect() instanceof JsonEffect json) {
-                    updates = updates.isEmpty() ? new ArrayList<>(1) : updates;
-                    updates.add(new LostWrites.DocumentUpdate(effect.key(), json, stamp));
-                }
-            }
-            if (!updates.isEmpty() && lostWrites.isPresent() && after.isUnstable()) {
-                lostWrites
-                        .get()
-                        .applied(
-                                updates,
-                                before.get(JsonDocument.TYPE),
-                                after.get(JsonDocument.TYPE));
-            }
-            put(location, before, after);
-        }
-        for (var i = 0; i < waiting.size(); i++) {
-            judge(waiting.get(i).getKey(), waiting.get(i).getValue(), changed);
-        }
-    }
-
-    private void judge(Location location, Stamp stamp, ChangeListener changed) {
-        var before = slot(location);
-        var after = conflicts(location, before, changed).judge(stamp, before);
-        if (after != before) {
-            put(location, before, after);
-        }
-    }
-
-    private ReplacementConflicts conflicts(Location location, Slot shown, ChangeListener changed) {
-        return new ReplacementConflicts(
-                location,
-                shown,
-                lostWrites,
-                (key, reset, before, after) -> {
-                    changed.add(key, false);
-                    noteFields(key, reset, before, after);
-                });
-    }
-
-    /// @param shown the objects before the transaction, if its stamps have a gap
-    private <S extends Crdt<S, O, E>, O, E> Slot apply(
-            Slot slot, Effect<S, O, E> effect, Stamp stamp, Slot shown) {
-        var type = effect.key().type();
-        if (isDeleted(slot, type, stamp)) {
-            skip(slot, effect, stamp);
-            return slot;
-        }
-        var before = slot.get(type);
-        var after = before.apply(effect.effect(), stamp);
-        noteFields(effect.key(), effect.effect(), before, after);
-
-        lostWrites.ifPresent(noted -> noted.applied(effect.key(), effect.effect(), before, after));
-        if (effect.effect() instanceof RecursiveResetMap.Effect.Remove removal
-                && before instanceof RecursiveResetMap map) {
-            var deletion = new DotFun.Entry<>(stamp.dot(), stamp.time());
-            for (var name : removal.deletions()) {
-                if (!stamp.hasGap() || hasUnseenWrite(shown, name, stamp)) {
-                    noteDeleted(effect.key(), name, map, deletion, stamp.past());
-                }
-            }
-        }
-        var changed = slot.with(type, after);
-        return type == Deletions.TYPE
-                ? emptied(
-                        changed,
-                        Location.of(effect.key()),
-                        stamp.seen(),
-                        stamp.dot().replica(),
-                        stamp.time())
-                : changed;
-    }
-
-    /// Whether a field has a write of this replica that a transaction had not seen. After a gap, no
-    /// clock tells such a write from one of the transaction itself.
-    private boolean hasUnseenWrite(Slot shown, Bytes field, Stamp stamp) {
-        var string = shown.get(RecursiveResetMap.TYPE).get(new Field<>(field, StringValue.TYPE));
-        return lostWrites.isPresent() && lostWrites.get().hasUnseen(string, stamp.seen());
-    }
-
-    /// Records that a winning deletion has removed a string in a map.
-    ///
-    /// @param before the map with the string
-    /// @param seen the events that the deletion had seen
-    private void noteDeleted(
-            Key<?, ?, ?> key,
-            Bytes field,
-            RecursiveResetMap before,
-            DotFun.Entry<HybridTime> deletion,
-            VectorClock seen) {
-        lostWrites.ifPresent(noted ->
-                noted.deleted(
-                        key,
-                        field,
-                        before.get(new Field<>(field, StringValue.TYPE)),
-                        seen,
-                        deletion.replica(),
-                        deletion.value()));
-    }
-
-    /// Drops an effect because a concurrent deletion wins. Every replica does so, the effect's
-    /// origin when the deletion arrives there.
-    private <S extends Crdt<S, O, E>, O, E> void skip(
-            Slot slot, Effect<S, O, E> effect, Stamp stamp) {
-        var deletion = slot.get(Deletions.TYPE).unseen(stamp::saw).orElseThrow();
-        var written = effect.key().type().empty().apply(effect.effect(), stamp);
-        if (written instanceof JsonDocument document && !document.exists()) {
-            var update =
-                    new LostWrites.DocumentUpdate(
-                            effect.key(), (JsonEffect) effect.effect(), stamp);
-            lostWrites.ifPresent(
-                    noted -> noted.applied(List.of(update), JsonDocument.EMPTY, document));
-        }
-        lostWrites
-                .filter(noted -> noted.isOwn(stamp.dot()) && written.exists())
-                .ifPresent(noted ->
-                        noted.deleted(
-                                effect.key(),
-                                Bytes.EMPTY,
-                                written,
-                                Optional.of(stamp.time()),
-                                deletion.replica(),
-                                deletion.value()));
-    }
-
-    /// Whether a deletion wins over an effect with this stamp.
-    private static boolean isDeleted(Slot slot, DataType<?, ?, ?> type, Stamp stamp) {
-        return slot.hasDeletions()
-                && (Slot.expires(type) || type == Replacements.TYPE)
-                && !slot.get(Deletions.TYPE).allSeen(stamp::saw);
-    }
-
-    /// Resets all objects at a key that can be reset.
-    ///
-    /// @param seen the events that the deletion, which `by` made at `time`, has seen
-    private Slot emptied(
-            Slot slot, Location location, VectorClock seen, ReplicaId by, HybridTime time) {
-        for (var type : slot.expiring()) {
-            noteDeleted(slot, location.object(type), seen, by, time);
-        }
-        return slot.emptied();
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> void noteDeleted(
-            Slot slot, Key<S, O, E> key, VectorClock seen, ReplicaId by, HybridTime time) {
-        lostWrites.ifPresent(noted -> noted.deleted(key, slot.get(key.type()), seen, by, time));
+        new EffectApplier(this, lostWrites, changed).apply(effects, stamps);
     }
 
     void observe(@Nullable Consumer<Location> observer) {
