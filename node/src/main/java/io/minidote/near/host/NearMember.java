@@ -52,6 +52,7 @@ final class NearMember {
     final Tunnels tunnels;
     final SharedCopies copies = new SharedCopies();
     private final String self;
+    private final Duration nearLimit;
     private final List<Sessions> doors;
     private final Set<String> connected;
     private final BlockingQueue<Runnable> inputs = new LinkedBlockingQueue<>();
@@ -81,7 +82,10 @@ final class NearMember {
     private Membership published = Membership.NONE;
 
     // Only the thread uses the rest.
-    private final NearSteps steps;
+    private ReplicaId replica;
+    private NearSteps steps;
+    private List<String> near;
+    private Set<ReplicaId> hubReplicas = Set.of();
     private final List<CompletableFuture<Boolean>> departures = new ArrayList<>();
     private String lastPrimary = "";
     private long changes;
@@ -92,15 +96,16 @@ final class NearMember {
         this.node = node;
         this.doors = doors;
         this.connected = connected;
-        self = node.replica().name();
+        replica = node.replica();
+        self = replica.name();
+        nearLimit = limit;
         tunnels = new Tunnels(self, node::send, this::reaches, this::acceptor);
         catchUps = new CatchUps(node);
         farewells = new Farewells(node, tunnels);
         run = ThreadLocalRandom.current().nextLong();
         stored = new StoredNearness(node.folder(), limit);
-        steps =
-                new NearSteps(
-                        self, limit, stored.read(), run, System.nanoTime(), new Surroundings());
+        near = stored.read();
+        steps = new NearSteps(self, limit, near, run, System.nanoTime(), new Surroundings());
         thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -185,7 +190,7 @@ final class NearMember {
     }
 
     private boolean reaches(String peer) {
-        return connected.contains(peer) && !silent.contains(peer);
+        return connected.contains(peer) && hubs.contains(peer) && !silent.contains(peer);
     }
 
     private Optional<Function<Tunnel, Tunnel.Listener>> acceptor(long meant) {
@@ -279,8 +284,9 @@ final class NearMember {
     /// @return the time until the next step
     private Duration step(@Nullable Runnable first) {
         var now = System.nanoTime();
+        followReplica(now);
         var view = node.view();
-        hubs = hubsOf(view);
+        followHubs(hubsOf(view));
         steps.begin(now);
         for (var input = first; input != null; input = inputs.poll()) {
             input.run();
@@ -306,11 +312,41 @@ final class NearMember {
         return isParting || isLeaving || !departures.isEmpty() ? NearSteps.HURRY : pause;
     }
 
-    private Set<String> hubsOf(View view) {
+    /// A new replica enters its group as a restarted node does. With the claim of its predecessor,
+    /// it would serve without the data of the members, and could displace their primary.
+    private void followReplica(long now) {
+        var latest = node.replica();
+        if (latest.equals(replica)) {
+            return;
+        }
+        replica = latest;
+        run = ThreadLocalRandom.current().nextLong();
+        steps = new NearSteps(self, nearLimit, near, run, now, new Surroundings());
+        elected = Lease.unlimited(NearRole.of(Kind.WITHDRAWN));
+        show(elected);
+        status = NearStatus.NONE;
+        present = List.of();
+        copiesFor = null;
+        copies.resign(now);
+        copies.step(Map.of(), true, now); // the writes of the new replica are not refused
+        tunnels.all().forEach(OpenTunnel::fail);
+    }
+
+    /// Only hubs are heard. The link to a former one may stay connected, and then reports no loss.
+    private void followHubs(Set<ReplicaId> latest) {
+        var before = hubReplicas;
+        hubReplicas = latest;
+        hubs = latest.stream().map(ReplicaId::name).collect(Collectors.toUnmodifiableSet());
+        before.stream()
+                .filter(hub -> !latest.contains(hub))
+                .flatMap(hub -> tunnels.toOrOver(hub.name()))
+                .forEach(OpenTunnel::fail);
+    }
+
+    private Set<ReplicaId> hubsOf(View view) {
         var membership = view.membership();
         return membership.remaining().stream()
                 .filter(member -> !membership.isEdge(member) && !member.name().equals(self))
-                .map(ReplicaId::name)
                 .filter(_ -> Capability.NEAR_GROUPS.isIn(view.level()))
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -421,8 +457,9 @@ final class NearMember {
         }
 
         @Override
-        public void store(List<String> near) {
-            stored.store(near);
+        public void store(List<String> latest) {
+            near = latest;
+            stored.store(latest);
         }
 
         @Override

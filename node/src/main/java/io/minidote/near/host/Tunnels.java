@@ -114,6 +114,11 @@ final class Tunnels {
         return all().filter(tunnel -> tunnel.via.equals(peer));
     }
 
+    /// The same, and those that reach it through a third member.
+    Stream<OpenTunnel> toOrOver(String peer) {
+        return all().filter(tunnel -> tunnel.member.equals(peer) || tunnel.via.equals(peer));
+    }
+
     /// The tunnels that pass through a third member.
     Stream<OpenTunnel> forwarded() {
         return all().filter(tunnel -> !tunnel.via.equals(tunnel.member));
