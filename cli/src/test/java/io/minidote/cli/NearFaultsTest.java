@@ -46,6 +46,18 @@ class NearFaultsTest {
         }
     }
 
+    @Test
+    void clientsOfOtherNodesNoticeNoRebuildOfThePrimary() throws Exception {
+        try (var hubs = NearHubs.serving(folder, Map.of("shutdown.timeout", "1 min"))) {
+            var rebuilt = hubs.primary();
+            try (var _ = new NearTraffic(hubs, "one", (rebuilt + 1) % 3);
+                    var _ = new NearTraffic(hubs, "other", (rebuilt + 2) % 3)) {
+                assertThat(hubs.ask(rebuilt, "MINIDOTE.ADMIN rebuild")).contains("is rebuilt");
+                assertThat(hubs.primary()).isNotEqualTo(rebuilt);
+            }
+        }
+    }
+
     /// After the restart no round trip is short enough.
     @Test
     void aGroupOutlastsTheRestartOfAllItsHubs() throws IOException {

@@ -216,15 +216,15 @@ public final class Administration {
         var timeout = leavingTimeout("rebuild", words);
         var before = node.storage().replica();
         var deadline = Instant.now().plus(timeout);
-        node.ask(
+        node.rebuild(
+                deadline,
                 response -> {
                     if (response instanceof Response.Left()) {
                         later("rebuild", answer, () -> awaitSuccessor(before, deadline));
                     } else {
                         answer.accept(failed("rebuild", response));
                     }
-                },
-                id -> new Input.Rebuild(id, node.started().deadline(timeout)));
+                });
     }
 
     private Answer awaitSuccessor(ReplicaId before, Instant deadline) {

@@ -638,16 +638,27 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     public void leave(Instant deadline, Consumer<Response> answer) {
         NullCheck.of(deadline, "deadline");
         NullCheck.of(answer, "answer");
-        failover.holdWhile(hasLeft ->
+        failover.holdWhile(stops ->
                 ask(
                         response -> {
                             if (response instanceof Response.Left) {
                                 OwnedData.noteLeave(storage(), configuration());
                             }
                             answer.accept(response);
-                            hasLeft.accept(response instanceof Response.Left);
+                            stops.accept(response instanceof Response.Left);
                         },
                         id -> new Input.Leave(id, clock.deadline(deadline))));
+    }
+
+    /// Leaves in the same way, and then starts over as a new replica.
+    void rebuild(Instant deadline, Consumer<Response> answer) {
+        failover.holdWhile(stops ->
+                ask(
+                        response -> {
+                            stops.accept(false);
+                            answer.accept(response);
+                        },
+                        id -> new Input.Rebuild(id, clock.deadline(deadline))));
     }
 
     /// Lets the status show the expiry of the doors' certificates, by their settings.

@@ -261,7 +261,8 @@ public final class FailoverGate implements Failover {
     /// Holds the clients while the replica leaves, at most as long as a drain. They would get
     /// refusals otherwise.
     ///
-    /// @param leave runs behind the accepted requests. It reports whether the replica has left
+    /// @param leave runs behind the accepted requests. It reports its end, and whether the node
+    ///   stops
     public void holdWhile(Consumer<Consumer<Boolean>> leave) {
         var node = started;
         if (node == null || !hasMembers || isDraining()) {
@@ -277,8 +278,8 @@ public final class FailoverGate implements Failover {
                     }
                 });
         Consumer<Boolean> ended =
-                hasLeft -> {
-                    if (hasLeft) {
+                stops -> {
+                    if (stops) {
                         var _ = beginStop(node.clock().now());
                         beginHold().complete(false);
                     } else {
