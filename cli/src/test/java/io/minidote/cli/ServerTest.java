@@ -66,18 +66,37 @@ class ServerTest {
 
     @Test
     void aNodeServesIfTheDefaultPortForPeersIsInUse() throws IOException {
-        try (var other = new ServerSocket()) {
-            try {
-                other.bind(new InetSocketAddress("127.0.0.1", 7800));
-            } catch (BindException _) {
-                // Another program uses it.
-            }
-            try (var server = Server.open(configuration());
-                    var client = client(server)) {
-                client.set("k", "v");
-                assertThat(client.get("k")).isEqualTo("v");
-            }
+        try (var _ = takeDefaultPortForPeers();
+                var server = Server.open(configuration());
+                var client = client(server)) {
+            client.set("k", "v");
+            assertThat(client.get("k")).isEqualTo("v");
         }
+    }
+
+    @Test
+    void aMemberOfAClusterDoesNotStartWithoutItsPortForPeers() throws IOException {
+        ShardsInTest.cluster(folder, 2).close();
+        var name = ShardsInTest.name(0, 0);
+        var member =
+                configuration()
+                        .with(Setting.NODE_NAME, name)
+                        .with(Setting.DATA_DIR, folder.resolve(name))
+                        .with(Setting.HTTP_PORT, Optional.empty());
+        try (var _ = takeDefaultPortForPeers()) {
+            assertThatThrownBy(() -> Server.open(member).close())
+                    .hasMessageContainingAll("cannot listen for peers", "--peer-port");
+        }
+    }
+
+    private static ServerSocket takeDefaultPortForPeers() throws IOException {
+        var other = new ServerSocket();
+        try {
+            other.bind(new InetSocketAddress("127.0.0.1", 7800));
+        } catch (BindException _) {
+            // Another program uses it.
+        }
+        return other;
     }
 
     @Test

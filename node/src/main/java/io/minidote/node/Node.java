@@ -92,6 +92,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private volatile @Nullable NodeRuntime runtime;
 
     private volatile boolean getsShardReports;
+    private volatile boolean needsPeers;
     private volatile BooleanSupplier refusesRedisWrites = () -> false;
     private volatile BooleanSupplier asksForLogins = () -> false;
     private volatile Supplier<Map<String, Instant>> doorCertificateEnds = Map::of;
@@ -195,6 +196,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                         failover,
                         indexRebuilds,
                         getsShardReports);
+        needsPeers = started.hadOtherMembers;
         started.begin();
         listeners.start(started.loop);
         runtime = started;
@@ -216,6 +218,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// Whether the data has been read.
     public boolean isStarted() {
         return runtime != null;
+    }
+
+    /// Whether the latest start has read data of a cluster with other members, even if it has
+    /// failed afterwards. For the module `minidote-cli`; no part of the API.
+    public boolean needsPeers() {
+        return needsPeers;
     }
 
     /// The components that exist once the data has been read.

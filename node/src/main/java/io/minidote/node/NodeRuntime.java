@@ -68,6 +68,9 @@ final class NodeRuntime implements AutoCloseable {
     private final PeerReceiver receiver;
     private final NearFacts nearFacts;
 
+    /// Whether the data on its disk had members besides this node.
+    final boolean hadOtherMembers;
+
     /// Whether [#close] was called.
     private volatile boolean isClosing;
 
@@ -126,6 +129,7 @@ final class NodeRuntime implements AutoCloseable {
             storage.stoppedCleanly();
             throw new UnusableDirectory(configuration.get(Setting.DATA_DIR), refusal.get());
         }
+        hadOtherMembers = members.remaining().stream().anyMatch(it -> !it.name().equals(name));
         reissuer = new UpdateReissuer(storage, this, memory);
         loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer);
         earlierViews = new EarlierViews(options, loop);

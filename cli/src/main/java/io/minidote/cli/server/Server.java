@@ -175,7 +175,7 @@ public final class Server implements AutoCloseable {
     }
 
     /// Starts the node, and listens for peers even if it has none yet, so that other nodes can join
-    /// it. If the default port for that is in use, the node starts without it.
+    /// it. If the default port for that is in use, a node without other members starts without it.
     ///
     /// @return the reason why no other node can join this one; empty if nodes can
     private static Optional<String> start(Node node, Configuration configuration) {
@@ -183,7 +183,9 @@ public final class Server implements AutoCloseable {
             read(node, configuration.joinable());
             return Optional.empty();
         } catch (CommandFailed failed) {
-            if (configuration.linked() || failed.exitCode() != ExitCode.PORT_IN_USE) {
+            if (configuration.linked()
+                    || node.needsPeers()
+                    || failed.exitCode() != ExitCode.PORT_IN_USE) {
                 throw failed;
             }
             read(node, configuration);
