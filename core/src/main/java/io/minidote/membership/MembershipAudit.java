@@ -1,6 +1,7 @@
 package io.minidote.membership;
 
 import io.minidote.base.Invariant;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 
 /// The invariants of a [Membership]. Its constructor can't check them, because it also takes the
@@ -30,14 +31,27 @@ public final class MembershipAudit {
                             end,
                             delivered);
                 });
+        membership.cuts().forEach((leaver, cut) -> checkCut(membership, leaver, cut, delivered));
+    }
+
+    private static void checkCut(
+            Membership membership, ReplicaId leaver, long cut, VectorClock delivered) {
+        Invariant.check(
+                cut <= delivered.get(leaver),
+                "%s has the cut %s, but only %s was delivered",
+                leaver,
+                cut,
+                delivered);
+        // A member with events beyond the cut would have to start over.
         membership
-                .cuts()
-                .forEach((leaver, cut) ->
+                .ceased(leaver)
+                .forEach((member, events) ->
                         Invariant.check(
-                                cut <= delivered.get(leaver),
-                                "%s has the cut %s, but only %s was delivered",
+                                events <= cut || !membership.remains(member),
+                                "%s has the cut %s, but %s has reported %s",
                                 leaver,
                                 cut,
-                                delivered));
+                                member,
+                                events));
     }
 }

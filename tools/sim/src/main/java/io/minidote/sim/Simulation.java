@@ -280,6 +280,9 @@ public final class Simulation {
         if (run.has(Feature.WATCHED_KEYS)) {
             new WatchClient(nodes, run, Feature.WATCHED_KEYS.chance(options.seed())).watch();
         }
+        if (run.has(Feature.RIVALS)) {
+            new RivalClients(nodes, run, Feature.RIVALS.chance(options.seed())).act();
+        }
         if (run.has(Feature.MOVE_HOLD)) {
             moveOperator.act();
         }

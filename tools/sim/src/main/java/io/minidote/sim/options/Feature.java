@@ -15,6 +15,7 @@ public enum Feature {
     STRONG_KEYS(45, Count.STRONG_DECIDED),
     MANY_SESSIONS(35, Count.UPDATED),
     FEW_OBJECTS(30, Count.UPDATED),
+    RIVALS(30, Count.RIVAL_UPDATED),
     DOCUMENTS(40, "no item is lost"),
     DOCUMENT_CONFLICTS(25, "no update vanishes"),
     WHOLE_COPIES(20, Count.COPIED_IN_BULK),

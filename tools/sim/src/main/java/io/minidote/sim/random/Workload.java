@@ -10,7 +10,6 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
-import io.minidote.crdt.Syntax;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.sim.time.DriftingClock;
@@ -21,7 +20,6 @@ import io.minidote.sim.workload.Mortal;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,27 +40,17 @@ public final class Workload {
     /// Maximum time until an expiry, in milliseconds.
     private static final int LONGEST_LIFE = 800;
 
-    /// Names that nearly always exist.
-    private static final List<Bytes> REPLICAS = List.of(Bytes.of("a"), Bytes.of("b"));
-
-    private static final List<Bytes> BITS = List.of(Bytes.of("i3"), Bytes.of("u9"));
-    private static final List<Bytes> OVERFLOWS =
-            List.of(Bytes.of("wrap"), Bytes.of("saturate"), Bytes.of("fail"));
-
-    /// The types up to this one are drawn in every run. Another number would change the runs of all
-    /// remembered seeds, so a later type gets seeds of its own.
-    private static final List<DataTypes.Entry> DRAWN = DataTypes.ALL.subList(0, 19);
-
     private static final int FEW_TYPES = 3;
     private static final int MOST_CHANGES = 4;
     private static final int RECENT = 12;
 
     private final Chance chance;
     private final DriftingClock clock;
+    private final Operations operations;
     private final List<Mark> recent = new ArrayList<>();
     private final boolean hasDocuments;
     private final UnaryOperator<Intent> withFurther;
-    private List<DataTypes.Entry> types = DRAWN;
+    private List<DataTypes.Entry> types = Operations.TYPES;
     private List<Bytes> buckets = BUCKETS;
     private List<Bytes> keys = KEYS;
     private int lowest = -2;
@@ -86,12 +74,17 @@ public final class Workload {
         this.hasDocuments = hasDocuments;
         this.chance = chance;
         this.clock = clock;
+        operations = new Operations(chance, this::word, this::soon);
     }
 
     /// Changes only few objects and elements from now on. Spread over all types, an object rarely
     /// gets two concurrent updates in a run.
     public void narrow(Chance choice) {
-        types = Stream.generate(() -> choice.pick(DRAWN)).distinct().limit(FEW_TYPES).toList();
+        types =
+                Stream.generate(() -> choice.pick(Operations.TYPES))
+                        .distinct()
+                        .limit(FEW_TYPES)
+                        .toList();
         endings = 15;
         buckets = List.of(choice.pick(BUCKETS));
         keys = KEYS.subList(0, 1);
@@ -240,49 +233,11 @@ public final class Workload {
 
     private <S extends Crdt<S, O, E>, O, E> Change<S, O, E> change(DataType<S, O, E> type) {
         while (true) {
-            var parsed = parse(chance.pick(type.operations()));
+            var parsed = operations.of(chance.pick(type.operations()));
             if (parsed.isPresent()) {
                 return new Change<>(key(type), parsed.get());
             }
         }
-    }
-
-    private <O> Optional<O> parse(Syntax<O> syntax) {
-        return syntax.parse().apply(words(syntax))
-                        instanceof Syntax.Parsed.Operation<O>(var operation)
-                ? Optional.of(operation)
-                : Optional.empty();
-    }
-
-    private List<Bytes> words(Syntax<?> syntax) {
-        var words = new ArrayList<Bytes>();
-        DataType<?, ?, ?> type = ResettableCounter.TYPE;
-        for (var argument : syntax.arguments().split(" ")) {
-            switch (argument) {
-                case "" -> {}
-                case "milliseconds" -> words.add(Bytes.of(soon()));
-                case "replica" -> words.add(chance.pick(REPLICAS));
-                case "…" -> {
-                    for (var more = chance.below(3); more > 0; more--) {
-                        words.add(word());
-                    }
-                }
-                case "bits" -> words.add(chance.pick(BITS));
-                case "overflow" -> words.add(chance.pick(OVERFLOWS));
-                case "type" -> {
-                    type = chance.pick(DRAWN).type();
-                    words.add(Bytes.of(type.name()));
-                }
-                case "operation" -> {
-                    var operation = chance.pick(type.operations());
-                    words.add(Bytes.of(operation.name()));
-                    words.addAll(words(operation));
-                    return words;
-                }
-                default -> words.add(word());
-            }
-        }
-        return words;
     }
 
     /// A time soon, around which objects expire.
