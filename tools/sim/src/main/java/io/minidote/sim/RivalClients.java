@@ -36,7 +36,7 @@ final class RivalClients {
         if (run.isCalm) {
             return;
         }
-        run.agenda.in(chance.between(2_000, 60_000), this::act);
+        run.agenda.in(chance.between(1_000, 30_000), this::act);
         var rivals = changes.next(2 + chance.below(2));
         if (chance.percent(70)) {
             rivals.forEach(intent -> update(nodes.pick(chance), intent));

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.Seal;
+import io.minidote.membership.Membership;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
@@ -84,10 +85,12 @@ public interface Subject {
     static Subject real(ReplicaId self, Settings settings, SavedState saved) {
         var replica = new Replica(self, settings, saved);
         return new Subject() {
-            // A broken index or sum stays broken, so few audits find as much as many.
+            // A broken index or sum stays broken, so few audits find as much as many. A removal
+            // is soon over, so each of its reports is audited.
             private static final int AUDIT_EVERY = 200;
 
             private int steps;
+            private Membership members = Membership.NONE;
 
             @Override
             public void replay(Frame frame) {
@@ -112,7 +115,13 @@ public interface Subject {
             @Override
             public List<Action> step(List<Input> inputs, StepLimit limit) {
                 var actions = replica.step(inputs, limit);
-                if (++steps % AUDIT_EVERY == 0) {
+                var before = members;
+                for (var action : actions) {
+                    if (action instanceof Action.Publish(var view)) {
+                        members = view.membership();
+                    }
+                }
+                if (++steps % AUDIT_EVERY == 0 || !members.leaving().equals(before.leaving())) {
                     replica.audit();
                 }
                 return actions;

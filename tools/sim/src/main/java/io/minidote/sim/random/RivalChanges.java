@@ -23,7 +23,9 @@ import java.util.stream.Stream;
 public final class RivalChanges {
 
     private static final Bytes BUCKET = Bytes.of("0");
-    private static final int TYPES = 4;
+
+    /// The rounds at one object. Absent elements and exhausted rights are rare in an old one.
+    private static final int ROUNDS = 6;
 
     /// Other clients let content expire.
     private static final long FAR_AHEAD = Instant.parse("2100-01-01T00:00:00Z").toEpochMilli();
@@ -35,28 +37,30 @@ public final class RivalChanges {
 
     private final Chance chance;
     private final List<DataType<?, ?, ?>> types = new ArrayList<>();
+    private DataType<?, ?, ?> present;
+    private int rounds;
 
     public RivalChanges(Chance chance, boolean hasDocuments) {
         this.chance = chance;
-        Stream.generate(() -> chance.pick(Operations.TYPES).type())
-                .filter(type -> type != Expiry.TYPE && type != Deletions.TYPE)
-                .distinct()
-                .limit(TYPES)
-                .forEach(types::add);
+        Operations.TYPES.forEach(entry -> types.add(entry.type()));
+        types.removeAll(List.of(Expiry.TYPE, Deletions.TYPE));
         if (hasDocuments) {
             types.add(JsonDocument.TYPE);
         }
+        present = chance.pick(types);
     }
 
     public List<Intent> next(int count) {
-        var type = chance.pick(types);
-        if (type == JsonDocument.TYPE) {
+        if (++rounds % ROUNDS == 0) {
+            present = chance.pick(types);
+        }
+        if (present == JsonDocument.TYPE) {
             return Stream.generate(() -> chance.below(Integer.MAX_VALUE))
                     .map(choice -> DocumentChanges.intent(key(JsonDocument.TYPE), choice))
                     .limit(count)
                     .toList();
         }
-        return next(type, count);
+        return next(present, count);
     }
 
     private <S extends Crdt<S, O, E>, O, E> List<Intent> next(DataType<S, O, E> type, int count) {
@@ -75,8 +79,8 @@ public final class RivalChanges {
         return intents;
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type) {
-        return new Key<>(BUCKET, Bytes.of("rival " + type.name()), type);
+    private <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type) {
+        return new Key<>(BUCKET, Bytes.of("rival " + rounds / ROUNDS), type);
     }
 
     private static List<Bytes> ofOneRegister() {
