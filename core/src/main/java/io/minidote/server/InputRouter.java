@@ -207,7 +207,7 @@ final class InputRouter {
             case Input.FoundCluster() -> members.declareAlone();
             case Input.Forget forget -> members.forget(forget);
             case Input.Leave(var id, var deadline) -> members.leave(id, deadline);
-            case Input.Rebuild request -> members.rebuild(request, comparisonHandler.donors());
+            case Input.Rebuild request -> members.rebuild(request, comparisonHandler::donors);
             case Input.ReportsFound(var reports) -> peerReports.restore(reports);
             case Input.TimeFloorFound(var floor) -> timeHandler.floorFound(floor);
             case Input.WantLevelHold(var holds) -> members.wantHold(holds);

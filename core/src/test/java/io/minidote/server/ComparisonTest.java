@@ -404,6 +404,20 @@ class ComparisonTest extends TransferScenario {
     }
 
     @Test
+    void aRebuildKeepsTheDataIfOnlyAContradictedMemberIsLeft() {
+        alter(b, 1);
+        verify(c);
+        c.step(new Input.Rebuild(new Asked("rebuild"), cluster.now.plusSeconds(300)));
+        cluster.isolate("a");
+        c.step(new Input.Disconnected("a"));
+
+        cluster.settle();
+
+        assertThat(c.startOver).isFalse();
+        assertThat(c.answer("rebuild")).asString().contains("stays", "not contradicted");
+    }
+
+    @Test
     void aRebuildNeedsADonor() {
         alter(a, 1);
         alter(b, 2);

@@ -8,6 +8,8 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.server.Cluster.Asked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A member that leaves gives away everything first.
 class LeavingTest extends RemovalScenario {
@@ -87,5 +89,88 @@ class LeavingTest extends RemovalScenario {
         assertThat(b.answer("read")).isEqualTo(new Response.Loading("leaving the cluster"));
         assertThat(b.answer("begin")).isInstanceOf(Response.Loading.class);
         assertThat(b.replies).doesNotContainKey(new Asked("before"));
+    }
+
+    private static void crash(Cluster cluster, String name) {
+        cluster.isolate(name);
+        cluster.machines.values().stream()
+                .filter(machine -> !machine.id.name().equals(name))
+                .forEach(machine -> machine.step(new Input.Disconnected(name)));
+    }
+
+    private static void depart(Cluster cluster, String name, boolean rebuilds) {
+        var id = new Asked("leave");
+        var deadline = cluster.now.plusSeconds(300);
+        cluster.machine(name)
+                .step(rebuilds ? new Input.Rebuild(id, deadline) : new Input.Leave(id, deadline));
+    }
+
+    @Test
+    void aRebuildIsRefusedRightAfterTheCrashOfTheOnlyDonor() {
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        crash(cluster, "a");
+
+        depart(cluster, "b", true);
+
+        assertThat(refusal(b.answer("leave"))).contains("needs another member");
+        assertThat(b.update(increment(1))).isInstanceOf(Response.Updated.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aReplicaThatLosesItsLastPeerStaysLongBeforeTheDeadline(boolean rebuilds, boolean closes) {
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        depart(cluster, "b", rebuilds);
+
+        if (closes) {
+            crash(cluster, "a");
+        } else {
+            cluster.isolate("a");
+        }
+        cluster.settle();
+        cluster.pass(500);
+
+        assertThat(refusal(b.answer("leave"))).contains("stays", "no other member is heard");
+        assertThat(b.update(increment(1))).isInstanceOf(Response.Updated.class);
+
+        cluster.heal("a");
+        cluster.settle();
+        depart(cluster, "a", false);
+        cluster.settle();
+        assertThat(cluster.machine("a").answer("leave")).isEqualTo(new Response.Left());
+    }
+
+    @Test
+    void aLeaveOutlastsAShortLossOfTheConnection() {
+        var cluster = Cluster.running("a", "b");
+        depart(cluster, "b", false);
+        crash(cluster, "a");
+        cluster.pass(3_000);
+
+        cluster.heal("a");
+        cluster.settle();
+
+        assertThat(cluster.machine("b").answer("leave")).isEqualTo(new Response.Left());
+    }
+
+    /// c waits for a until a is absent. By then b has confirmed and crashed, and is still heard.
+    @Test
+    void aLeaveIsNotAnnouncedOnTheReportOfACrashedMember() {
+        var cluster = Cluster.running("a", "b", "c");
+        var c = cluster.machine("c");
+        crash(cluster, "a");
+        depart(cluster, "c", false);
+        for (var i = 0; i < 30; i++) {
+            cluster.pass(100);
+        }
+
+        crash(cluster, "b");
+        cluster.settle();
+
+        assertThat(membership(c).remains(c.id)).isTrue();
+        assertThat(refusal(c.answer("leave"))).contains("stays");
+        assertThat(c.update(increment(1))).isInstanceOf(Response.Updated.class);
     }
 }

@@ -221,6 +221,17 @@ class RemovalDecisionTest extends RemovalScenario {
     }
 
     @Test
+    void aMemberThatHasJustCrashedCountsForNoMajority() {
+        var cluster = Cluster.running("a", "b", "c").cutOff("c");
+        var a = cluster.machine("a");
+        cluster.isolate("b");
+        a.step(new Input.Disconnected("b"));
+
+        assertThat(List.of(a.forget("c"), a.ask(id -> new Input.Expel(id, "c", false))))
+                .allSatisfy(answer -> assertThat(refusal(answer)).contains("more than half"));
+    }
+
+    @Test
     void aReplicaThatHasJustStartedForgetsNoMember() {
         var cluster = Cluster.running("a", "b", "c");
         cluster.machine("a").restart();

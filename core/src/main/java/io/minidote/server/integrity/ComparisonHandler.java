@@ -315,9 +315,9 @@ public final class ComparisonHandler implements Comparison.Host, Respondent.Host
                         .forEach(member -> send(member, new ComparisonMessage.Found(findings))));
     }
 
-    /// The other reachable hubs that give their state.
+    /// The other connected hubs that give their state.
     public SortedSet<ReplicaId> donors() {
-        var donors = new TreeSet<>(peers.heardHubs());
+        var donors = new TreeSet<>(peers.connectedHubs());
         donors.remove(self);
         donors.removeAll(contradicted());
         return donors;

@@ -107,7 +107,7 @@ final class Expulsions implements Duty {
             return Optional.of(name + " is listed in peer.admitted: remove it there first");
         }
         var all = data.membership().hubs();
-        var heard = peers.heardHubs();
+        var heard = peers.connectedHubs();
         return force || 2 * heard.size() > all.size()
                 ? Optional.empty()
                 : Optional.of(

@@ -28,6 +28,7 @@ import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Takes the steps of this replica's [Leave], in the order of the members' [LeaveTicket]s.
 ///
@@ -37,6 +38,9 @@ import java.util.Set;
 /// Until its turn has come, a member accepts the updates of the others, and so confirms their
 /// steps. Only then does it give up its vote and its rights.
 ///
+/// A leave refuses the updates of clients. Before its announcement, it therefore ends after
+/// [#WAITS_ALONE] without a hub that could confirm it, or without a donor for a rebuild.
+///
 /// An unconfirmed leave archives no data. A member that has announced its own leave confirms no
 /// other, so after [#ALL_CONFIRM_WITHIN] the confirmation of one member suffices. Without any, the
 /// replica continues as a new one on its data, like a restored disk. After a crash or a `rebuild`
@@ -45,6 +49,12 @@ final class LeaveHandler {
 
     /// The time, in greetings, after which the confirmation of one member ends a leave.
     private static final int ALL_CONFIRM_WITHIN = 5;
+
+    /// The time, in greetings, in which a lost connection may return.
+    private static final int WAITS_ALONE = 5;
+
+    private static final String NO_DONOR =
+            "a rebuild needs another member that is reachable and not contradicted";
 
     /// The time, in greetings, for which an edge refuses writes to change its scope, and the pause
     /// after an attempt that has failed.
@@ -75,6 +85,12 @@ final class LeaveHandler {
 
     /// The time of the announcement, once this replica has issued it.
     private Optional<Instant> announced = Optional.empty();
+
+    /// The members whose state this replica could fetch after an operator's rebuild.
+    private Supplier<Set<ReplicaId>> donors = Set::of;
+
+    /// The latest time at which the present request had the peers that it needs, or its beginning.
+    private Instant hadPeers = Instant.MIN;
 
     private Instant nextLookAtGrant = Instant.MIN;
 
@@ -110,7 +126,7 @@ final class LeaveHandler {
     }
 
     /// @param donors the members whose state this replica could fetch afterwards
-    void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
+    void rebuild(Input.Rebuild request, Supplier<Set<ReplicaId>> donors) {
         var opponent = conflicts.all().keySet().stream().filter(peers::isCompleteHub).findFirst();
         if (opponent.isPresent() && !life.hasEnded() && !life.isLeaving()) {
             // That hub takes no update from here, so the successor reissues them.
@@ -118,12 +134,10 @@ final class LeaveHandler {
             history.giveWay(
                     "an operator rebuilds %s, which has another history than %s"
                             .formatted(self, opponent.get()));
-        } else if (life.isComplete() && donors.isEmpty()) {
-            output.reply(
-                    request.id(),
-                    new Response.Refused(
-                            "a rebuild needs another member that is reachable and not contradicted"));
+        } else if (life.isComplete() && donors.get().isEmpty()) {
+            output.reply(request.id(), new Response.Refused(NO_DONOR));
         } else {
+            this.donors = donors;
             leave(request.id(), request.deadline(), true);
         }
     }
@@ -156,6 +170,7 @@ final class LeaveHandler {
     private void begin(Leave leave) {
         rightsHandler.beginLeave();
         ticket = Optional.empty();
+        hadPeers = time.steady();
         life.beginLeave(leave);
     }
 
@@ -217,12 +232,20 @@ final class LeaveHandler {
             stay(leave, "the other members are gone, and " + lastMember());
             return;
         }
+        var missing = missingPeer(leave);
+        if (missing.isEmpty()) {
+            hadPeers = time.steady();
+        } else if (hasWaitedAlone()) {
+            stay(leave, missing.get());
+            return;
+        }
         if (ticket.isEmpty() && mayIssue()) {
             takeTicket(leave);
         }
         addConfirmedLeaves(leave);
         var earlier = earlierMember();
-        var obstacle = earlier.map(it -> it + " leaves first").or(() -> behind(leave));
+        var obstacle =
+                earlier.map(it -> it + " leaves first").or(() -> behind(leave)).or(() -> missing);
         if (obstacle.isEmpty() && ticket.isEmpty()) {
             obstacle = Optional.of("it could not tell the members that it wants to leave");
         }
@@ -235,6 +258,22 @@ final class LeaveHandler {
         } else if (obstacle.isEmpty() && issuesNextStep(leave)) {
             leave.needed = data.delivered();
         }
+    }
+
+    /// The peer that the leave needs and lacks, in words. The last report of a crashed hub may
+    /// cover all steps so far, but that hub would not confirm the announcement.
+    private Optional<String> missingPeer(Leave leave) {
+        if (peers.connectedHubs().stream().allMatch(self::equals)) {
+            return Optional.of(RemovalDecision.noHubHeard(data.membership()));
+        }
+        return leave.rebuilds && leave.id != null && donors.get().isEmpty()
+                ? Optional.of(NO_DONOR)
+                : Optional.empty();
+    }
+
+    private boolean hasWaitedAlone() {
+        return peers.isListening()
+                && !time.steady().isBefore(hadPeers.plus(time.greetings(WAITS_ALONE)));
     }
 
     /// A member may have left with only the confirmation of this hub.

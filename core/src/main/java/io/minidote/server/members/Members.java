@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 
 /// The changes of the members: joins, leaves, removals and folds, the announcements of each, and
 /// the return of a node that was forgotten.
@@ -235,7 +236,7 @@ public final class Members implements Admissions {
     }
 
     /// @param donors the members whose state this replica could fetch afterwards
-    public void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
+    public void rebuild(Input.Rebuild request, Supplier<Set<ReplicaId>> donors) {
         leaves.rebuild(request, donors);
     }
 

@@ -183,7 +183,8 @@ public final class RemovalDecision {
             return refused("%s is alive: it %s", replica, sign.get());
         }
         var all = membership.hubs();
-        var silent = all.stream().filter(each -> !peers.hears(each)).toList();
+        var connected = peers.connectedHubs();
+        var silent = all.stream().filter(each -> !connected.contains(each)).toList();
         return force || 2 * (all.size() - silent.size()) > all.size()
                 ? new Verdict.Forget(replica)
                 : refused(
@@ -283,12 +284,15 @@ public final class RemovalDecision {
             }
         }
         if (others.isEmpty()) {
-            return Optional.of(
-                    membership.hasEdges() ? "no other hub is heard" : "no other member is heard");
+            return Optional.of(noHubHeard(membership));
         }
         return behind.isEmpty()
                 ? Optional.empty()
                 : Optional.of("not everything is yet with " + words(behind));
+    }
+
+    static String noHubHeard(Membership membership) {
+        return membership.hasEdges() ? "no other hub is heard" : "no other member is heard";
     }
 
     // --- starting over

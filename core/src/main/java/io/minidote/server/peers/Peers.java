@@ -385,6 +385,13 @@ public final class Peers implements Presence {
         return present().hubs();
     }
 
+    @Override
+    public SortedSet<ReplicaId> connectedHubs() {
+        var hubs = new TreeSet<>(heardHubs());
+        hubs.removeIf(hub -> !hub.equals(self) && !isConnected(hub));
+        return hubs;
+    }
+
     private Present present() {
         var of = members.get();
         if (present == null || present.of() != of || present.version() != table.version()) {

@@ -39,6 +39,11 @@ public interface Presence extends Roles {
     /// The hubs among them.
     SortedSet<ReplicaId> heardHubs();
 
+    /// The heard hubs whose connection has not ended, including this replica if it is one. A
+    /// crashed hub is still heard for some seconds, so a command that needs other hubs counts only
+    /// these.
+    SortedSet<ReplicaId> connectedHubs();
+
     /// The replicas that a peer hears, by its latest report.
     SortedSet<ReplicaId> heardBy(ReplicaId peer);
 
