@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that are gone for good are forgotten, while others write and join.
 class RemovalDecisionTest extends RemovalScenario {
@@ -402,5 +404,30 @@ class RemovalDecisionTest extends RemovalScenario {
         cluster.wipe("c", 30);
         cluster.settle();
         assertThat(cluster.machine("c").value(COUNTER)).isEqualTo(7L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSuccessorJoinsThroughAMemberThatHasMissedTheRemoval(boolean isForgottenToo) {
+        var cluster = Cluster.running("a", "b", "c").cutOff("a");
+        var b = cluster.machine("b");
+        cluster.machine("c").update(increment(1));
+        cluster.settle();
+        cluster.cutOff("c");
+        forceOut(b, isForgottenToo ? new String[] {"a", "c"} : new String[] {"c"});
+        cluster.settle();
+        cluster.heal("b", "c");
+        cluster.settle();
+        assertThat(cluster.machine("c").startOver).isTrue();
+
+        cluster.cut("b", "c");
+        cluster.heal("a", "c");
+        cluster.wipe("c", 9);
+        cluster.settle();
+
+        var successor = cluster.machine("c");
+        assertThat(membership(successor).remains(successor.id)).isTrue();
+        assertThat(membership(cluster.machine("a")).isForgotten(C)).isTrue();
+        assertThat(successor.update(increment(1))).isInstanceOf(Response.Updated.class);
     }
 }
