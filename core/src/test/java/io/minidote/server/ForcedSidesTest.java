@@ -85,6 +85,29 @@ class ForcedSidesTest extends RemovalScenario {
         assertThat(a.value(SET)).hasToString("[of a, of c]");
     }
 
+    /// Neither side can fetch what the other has, and neither has a member that could end the
+    /// other.
+    @Test
+    void oneSideGoesOnIfTheNodesOfBothHaveLostTheirReplicas() {
+        var cluster = Cluster.running("a", "b").cutOff("b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        forceOut(a, "b");
+        forceOut(b, "a");
+        a.update(increment(1));
+        b.update(increment(10));
+        cluster.settle();
+        a.restartAs(new ReplicaId("a", 11));
+        b.restartAs(new ReplicaId("b", 22));
+
+        cluster.heal("b");
+        cluster.settle();
+
+        assertThat(membership(a).members()).contains(a.id);
+        assertThat(a.startOver).isFalse();
+        assertThat(b.startOver).isTrue();
+    }
+
     /// b never received c's updates, and continues without c, whose successor reissues them there.
     /// a and d have them from c itself, continue without b and c, and remain in the end.
     @Test

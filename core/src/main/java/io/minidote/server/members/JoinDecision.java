@@ -289,7 +289,8 @@ public final class JoinDecision {
         hubsMet = hubsMet == null ? now : hubsMet;
         var alike = heardIn(membership.cluster(), Phase.JOINING);
         for (var each : alike) {
-            if (!clock.covers(each.hello().clock())) {
+            var theirs = each.hello().clock();
+            if (!clock.covers(theirs) && !isOfOtherSide(theirs, membership)) {
                 return new Step.Wait("fetching what " + each.from().name() + " has");
             }
         }
@@ -303,6 +304,12 @@ public final class JoinDecision {
         return awaitsEdge(clock, membership, Duration.between(hubsMet, now))
                 ? new Step.AwaitEdge()
                 : new Step.JoinAlone();
+    }
+
+    /// Whether a clock has events of a retired replica beyond its cut. They can never be fetched.
+    private static boolean isOfOtherSide(VectorClock clock, Membership membership) {
+        return membership.retired().entrySet().stream()
+                .anyMatch(retired -> clock.get(retired.getKey()) > retired.getValue().at());
     }
 
     /// An edge refuses updates that lack its stable events. Each edge has all events that are
