@@ -226,6 +226,31 @@ abstract class NearHandOvers extends NearClients {
         named.expect("[named, b]");
     }
 
+    /// Both have passed their checks, and wait for the writer when the pause begins.
+    @Test
+    void writesThatAreHeldBehindTheirChecksContinue() throws Exception {
+        var old = hubs.primary();
+        var operator = hubs.client(old);
+        one.check("EXISTS jobs", ":0");
+        other.check("MULTI; INCR a; WAIT 0 0", "+OK; +QUEUED; +QUEUED");
+        try {
+            try (var _ = hubs.occupyWriter(old)) {
+                one.raw("BLPOP jobs 0\r\nLLEN jobs\r\n");
+                other.send("EXEC");
+                Thread.sleep(100);
+                operator.send("CLIENT PAUSE 60000 WRITE");
+                Thread.sleep(100);
+            }
+            operator.expect("+OK");
+            hubs.handOver();
+        } finally {
+            hubs.client(old).check("READONLY; CLIENT UNPAUSE", "+OK; +OK");
+        }
+        assertThat(other.next()).startsWith("[:1, :");
+        other.check("GET a; RPUSH jobs a", "1; :1");
+        one.expect("[jobs, a]; :0");
+    }
+
     /// At the successor, `$` would skip the entries since the first attempt.
     @Test
     void aBlockedReaderOfAStreamKeepsItsPosition() throws IOException {

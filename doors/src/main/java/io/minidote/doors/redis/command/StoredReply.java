@@ -12,6 +12,7 @@ import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// An update that is done once under the name its client gave it, and answered each time as it was
 /// the first time, by whichever replica.
@@ -59,6 +60,16 @@ public final class StoredReply {
 
     public RequestId id() {
         return request;
+    }
+
+    /// The words of a request as its client has sent it, behind its request id if it has one.
+    public static Bytes[] words(Optional<StoredReply> kept, Request command) {
+        return Stream.concat(
+                        kept.stream()
+                                .flatMap(it ->
+                                        Stream.of(Bytes.of("MINIDOTE.ONCE"), it.id().bytes())),
+                        command.from(0).stream())
+                .toArray(Bytes[]::new);
     }
 
     public Intent once(Intent intent) {

@@ -234,7 +234,23 @@ public final class ClientTransaction {
             kept.ifPresent(reply -> said.requests().forEach(reply::include));
             said.endsWith(showExec, looks);
             said.beginTracking();
-            replyQueue.hold(tracking::isReady, () -> begin(said, kept));
+            Runnable withdraw =
+                    () -> {
+                        reopen(said, !looks.isEmpty());
+                        updates.putBack(exec, kept);
+                    };
+            replyQueue.hold(tracking::isReady, () -> begin(said, kept, withdraw));
+        }
+    }
+
+    /// Undoes the begin of an EXEC that another primary has to run.
+    private void reopen(Multi said, boolean hasWatched) {
+        tracking.endTransaction();
+        tracking.choose(said.choseCaching());
+        multi = Optional.of(said);
+        clientInfo.queued = said.size();
+        if (hasWatched) {
+            watchChanged();
         }
     }
 
@@ -244,21 +260,21 @@ public final class ClientTransaction {
         }
     }
 
-    private void begin(Multi said, Optional<StoredReply> kept) {
+    private void begin(Multi said, Optional<StoredReply> kept, Runnable withdraw) {
         if (said.asksForCopies()) {
-            blockingRequests.count(() -> executeWhenAllowed(said, kept));
+            blockingRequests.count(() -> executeWhenAllowed(said, kept, withdraw));
         } else {
-            executeWhenAllowed(said, kept);
+            executeWhenAllowed(said, kept, withdraw);
         }
     }
 
     /// A pause, a drain or MINIDOTE.WRITES OFF may have begun since the checks of EXEC.
-    private void executeWhenAllowed(Multi said, Optional<StoredReply> kept) {
+    private void executeWhenAllowed(Multi said, Optional<StoredReply> kept, Runnable withdraw) {
         var door = client.door();
         if (!door.holdsWrites() && !door.replica().isReadOnly() || !said.has(this::changesData)) {
             execute(said, kept);
         } else if (door.holdsWrites()) {
-            replyQueue.hold(updates::mayBeginWrite, () -> executeWhenAllowed(said, kept));
+            updates.whenAllowed(() -> executeWhenAllowed(said, kept, withdraw), withdraw);
         } else {
             replyQueue.reply(said.talk(said.givenUp(Errors.READ_ONLY)));
         }

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// One command that the writer runs: an update, or a read behind one.
 final class CommandCall extends WriterCall {
@@ -47,6 +46,11 @@ final class CommandCall extends WriterCall {
         return route;
     }
 
+    /// The words behind the request id, if it has one.
+    Bytes[] words(Optional<StoredReply> kept) {
+        return StoredReply.words(kept, request);
+    }
+
     Bytes[] words() {
         return request.from(0).toArray(Bytes[]::new);
     }
@@ -55,12 +59,9 @@ final class CommandCall extends WriterCall {
     /// same, because they identify it.
     Bytes[] continued(Duration waited, Optional<StoredReply> kept) {
         var waiting = Objects.requireNonNull(route.waiting());
-        return kept.map(it ->
-                        Stream.concat(
-                                Stream.of(Bytes.of("MINIDOTE.ONCE"), it.id().bytes()),
-                                request.from(0).stream()))
-                .orElseGet(() -> waiting.continued().apply(request, waited).stream())
-                .toArray(Bytes[]::new);
+        return kept.isPresent()
+                ? words(kept)
+                : waiting.continued().apply(request, waited).toArray(Bytes[]::new);
     }
 
     @Override

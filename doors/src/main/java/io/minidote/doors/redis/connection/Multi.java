@@ -111,6 +111,10 @@ final class Multi extends WriterCall {
         return slot == Slots.SEVERAL;
     }
 
+    boolean choseCaching() {
+        return choseCaching;
+    }
+
     boolean spoilt() {
         return spoilt;
     }

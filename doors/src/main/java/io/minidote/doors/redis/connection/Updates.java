@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Incoming;
@@ -60,6 +61,11 @@ public final class Updates {
 
     private boolean wakesLater;
 
+    /// Takes back the request that waits behind its checks; null if none does.
+    private @Nullable Runnable withdrawal;
+
+    private boolean isHeldWrite;
+
     /// Null while no key is strong.
     private @Nullable StrongUpdates strong;
 
@@ -87,26 +93,42 @@ public final class Updates {
         return strong;
     }
 
-    /// Begins a write when no earlier one is at the leader or waits for it.
-    private void afterStrong(Runnable begin) {
-        afterStrong(client.door()::holdsWrites, begin);
+    /// Begins a write that has passed its checks, when no earlier one is at the leader or waits for
+    /// it, and no pause or drain holds it.
+    ///
+    /// @param withdraw runs instead if the primary changes meanwhile
+    void whenAllowed(Runnable begin, Runnable withdraw) {
+        whenAllowed(true, client.door()::holdsWrites, begin, withdraw);
     }
 
-    private void afterStrong(BooleanSupplier isHeld, Runnable begin) {
+    private void whenAllowed(
+            boolean writes, BooleanSupplier isHeld, Runnable begin, Runnable withdraw) {
         replyQueue.sendBatch();
-        replyQueue.hold(() -> isStrongIdle() && mayBegin(isHeld.getAsBoolean()), begin);
+        withdrawal = withdraw;
+        isHeldWrite = writes;
+        replyQueue.hold(
+                () -> isStrongIdle() && mayBegin(isHeld.getAsBoolean()),
+                () -> {
+                    withdrawal = null;
+                    begin.run();
+                });
+    }
+
+    /// Makes the current request the next one again.
+    void putBack(Request request, Optional<StoredReply> kept) {
+        putBack(StoredReply.words(kept, request));
+    }
+
+    private void putBack(Bytes[] words) {
+        incoming.putBack(words);
+        client.replyMode().again();
     }
 
     private boolean isStrongIdle() {
         return strong == null || strong.isIdle();
     }
 
-    /// Whether a write may begin that has waited since its checks. If not, the connection is woken
-    /// later.
-    boolean mayBeginWrite() {
-        return mayBegin(client.door().holdsWrites());
-    }
-
+    /// If a request is held, the connection is woken later.
     private boolean mayBegin(boolean isHeld) {
         if (isHeld && !wakesLater) {
             wakesLater = true;
@@ -251,7 +273,12 @@ public final class Updates {
     ///
     /// @param unchanged whether it fails if an object that it has read has changed
     void commit(OpenTransaction transaction, boolean unchanged, Optional<StoredReply> kept) {
-        afterStrong(() -> commitNow(transaction, unchanged, kept));
+        whenAllowed(
+                () -> commitNow(transaction, unchanged, kept),
+                () -> {
+                    client.door().replica().abort(transaction.number(), _ -> {});
+                    client.endWhileClientSends();
+                });
     }
 
     private void commitNow(
@@ -295,9 +322,11 @@ public final class Updates {
     /// A blocking command such as BLPOP: it may wait for an element, and all later requests wait
     /// for its reply.
     void updateOrBlock(CommandCall call, Intent intent, Optional<StoredReply> kept) {
-        afterStrong(
+        whenAllowed(
+                call.isWrite(),
                 call::isHeld,
-                () -> block(call, own(named(intent, kept).holding(call.bytes())), kept));
+                () -> block(call, own(named(intent, kept).holding(call.bytes())), kept),
+                () -> putBack(call.words(kept)));
     }
 
     private void block(CommandCall call, Intent intent, Optional<StoredReply> kept) {
@@ -319,9 +348,7 @@ public final class Updates {
                     }
                     if (answer == Answer.NO_ARRAY && isWithdrawn
                             || isHosted && answer.equals(Errors.READ_ONLY)) {
-                        incoming.putBack(
-                                call.continued(Duration.ofNanos(System.nanoTime() - began), kept));
-                        client.replyMode().again();
+                        putBack(call.continued(Duration.ofNanos(System.nanoTime() - began), kept));
                         return new Answer.Silence();
                     }
                     return answer == Answer.NO_ARRAY ? withoutElement : answer;
@@ -373,10 +400,18 @@ public final class Updates {
     }
 
     /// Ends the wait of a blocked command without a reply, and makes it the next request again.
-    /// Another node has to run it. If it has just got its element, it is answered.
+    /// Another node has to run it. If it has just got its element, it is answered. A request that
+    /// waits [behind its checks][#whenAllowed] is taken back, too.
     ///
     /// @param onlyWrites whether a command that only reads stays
     void withdrawBlocked(boolean onlyWrites) {
+        var withdraw = withdrawal;
+        if (withdraw != null && (isHeldWrite || !onlyWrites)) {
+            withdrawal = null;
+            replyQueue.dropHeld();
+            withdraw.run();
+            client.wake();
+        }
         if (giveUp.isPresent()
                 && !isWithdrawn
                 && withoutElement == Answer.NO_ARRAY
@@ -411,7 +446,7 @@ public final class Updates {
     ///
     /// @param thread the connection's
     public void flushDatabases(Request request, Executor thread) {
-        afterStrong(() -> flush(request, thread));
+        whenAllowed(() -> flush(request, thread), () -> putBack(request, Optional.empty()));
     }
 
     private void flush(Request request, Executor thread) {
