@@ -251,6 +251,21 @@ abstract class NearHandOvers extends NearClients {
         one.expect("[jobs, a]; :0");
     }
 
+    /// No fourth node exists, so only the time limit ends the wait.
+    @Test
+    void aWaitForCopiesContinues() throws IOException {
+        var id = one.ask("CLIENT ID").substring(1);
+        one.check("SET a 1", "+OK");
+        one.send("WAIT 3 100000; GET a");
+        hubs.awaitBlocked(1);
+        var old = hubs.primary();
+        hubs.handOver();
+        eventually(() -> assertThat(hubs.status(old).tunnels()).isZero());
+        eventually(() -> assertThat(other.ask("CLIENT UNBLOCK " + id)).isEqualTo(":1"));
+        assertThat(one.next()).matches(":[12]");
+        one.expect("1");
+    }
+
     /// At the successor, `$` would skip the entries since the first attempt.
     @Test
     void aBlockedReaderOfAStreamKeepsItsPosition() throws IOException {

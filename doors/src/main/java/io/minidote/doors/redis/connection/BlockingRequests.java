@@ -7,6 +7,7 @@ import io.minidote.codec.SessionToken;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
+import io.minidote.doors.redis.client.Incoming;
 import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Errors;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// Requests that wait for something other than the writer, and that all later requests of their
@@ -39,10 +41,14 @@ public final class BlockingRequests {
 
     private static final Response UNBLOCKED = new Response.Refused("unblocked");
 
+    private static final Response WITHDRAWN = new Response.Refused("withdrawn");
+
     /// A request that CLIENT UNBLOCK can end.
     ///
     /// @param timeOut answers it as if its time limit had passed
-    private record Awaited(Pending.Waiting<Response> waiting, Runnable timeOut) {
+    /// @param continued gives the request with its remaining time
+    private record Awaited(
+            Pending.Waiting<Response> waiting, Runnable timeOut, Supplier<Bytes[]> continued) {
 
         boolean isOpen() {
             return !waiting.ready();
@@ -50,6 +56,7 @@ public final class BlockingRequests {
     }
 
     private final Client client;
+    private final Incoming incoming;
     private final ReplyQueue replyQueue;
     private final ClientSession session;
     private final BackupReads exports;
@@ -61,8 +68,13 @@ public final class BlockingRequests {
     private volatile Optional<Response> counted = Optional.empty();
 
     BlockingRequests(
-            Client client, ReplyQueue replyQueue, ClientSession session, BackupReads exports) {
+            Client client,
+            Incoming incoming,
+            ReplyQueue replyQueue,
+            ClientSession session,
+            BackupReads exports) {
         this.client = client;
+        this.incoming = incoming;
         this.replyQueue = replyQueue;
         this.session = session;
         this.exports = exports;
@@ -118,6 +130,24 @@ public final class BlockingRequests {
                         each -> each.waiting().accept(new Response.Stopped("the port is closing")));
     }
 
+    /// Ends the wait of the request at hand without a reply, and makes it the next one again.
+    /// Another node has to run it.
+    void withdraw() {
+        awaiting.filter(Awaited::isOpen).ifPresent(each -> each.waiting().accept(WITHDRAWN));
+    }
+
+    /// @param at the position of the time limit, which is the last word or is missing
+    /// @param limit zero stays zero
+    private static Supplier<Bytes[]> continued(Request request, int at, Duration limit) {
+        var began = System.nanoTime();
+        return () -> {
+            var left = limit.minusNanos(System.nanoTime() - began).toMillis();
+            var words = request.from(0).toArray(new Bytes[at + 1]);
+            words[at] = Bytes.of(Long.toString(limit.isZero() ? 0 : Math.max(1, left)));
+            return words;
+        };
+    }
+
     /// A clock that a client waits for, and the time limit.
     private record Until(VectorClock clock, Duration patience) {}
 
@@ -156,7 +186,7 @@ public final class BlockingRequests {
     }
 
     /// MINIDOTE.AFTER NOW
-    private void afterNewest(Until until) {
+    private void afterNewest(Request request, Until until) {
         if (client.replica().view().strong().isEmpty()) {
             replyQueue.reply(Answer.OK);
             return;
@@ -174,7 +204,7 @@ public final class BlockingRequests {
                         waiting.accept(new Response.NoQuorum("no answer within the timeout"));
                     }
                 };
-        await(waiting, timeOut);
+        await(waiting, timeOut, continued(request, 2, until.patience()));
         var cancel = client.later(until.patience(), timeOut);
         client.replica().newest(waiting.andThen(_ -> cancel.run()));
     }
@@ -186,7 +216,7 @@ public final class BlockingRequests {
             return;
         }
         if (request.isKeyword(1, "NOW")) {
-            until(request, true).ifPresent(this::afterNewest);
+            until(request, true).ifPresent(until -> afterNewest(request, until));
             return;
         }
         until(request, false)
@@ -201,7 +231,10 @@ public final class BlockingRequests {
                                 }
                                 return answer(response);
                             });
-                    await(waiting, () -> replica.await(clock, Instant.EPOCH, waiting));
+                    await(
+                            waiting,
+                            () -> replica.await(clock, Instant.EPOCH, waiting),
+                            continued(request, 2, until.patience()));
                     replica.await(clock, Instant.now().plus(until.patience()), waiting);
                 });
     }
@@ -307,7 +340,10 @@ public final class BlockingRequests {
                             case Response.Stopped _ -> client.endWithoutReply();
                             default -> answer(response);
                         });
-        await(waiting, () -> replica.acknowledged(clock, most, Instant.EPOCH, waiting));
+        await(
+                waiting,
+                () -> replica.acknowledged(clock, most, Instant.EPOCH, waiting),
+                continued(request, at + 1, Duration.ofMillis(millis)));
         replica.acknowledged(clock, most, Instant.now().plus(wait), waiting);
     }
 
@@ -426,13 +462,19 @@ public final class BlockingRequests {
     }
 
     /// @param timeOut answers it as if its time limit had passed
-    private void await(Pending.Waiting<Response> waiting, Runnable timeOut) {
+    private void await(
+            Pending.Waiting<Response> waiting, Runnable timeOut, Supplier<Bytes[]> continued) {
         replyQueue.addBlocked(waiting, () -> awaiting = Optional.empty());
-        awaiting = Optional.of(new Awaited(waiting, timeOut));
+        awaiting = Optional.of(new Awaited(waiting, timeOut, continued));
     }
 
     /// The reply to a wait that was in vain.
-    private static Answer answer(Response response) {
+    private Answer answer(Response response) {
+        if (response.equals(WITHDRAWN)) {
+            incoming.putBack(awaiting.orElseThrow().continued().get());
+            client.replyMode().again();
+            return new Answer.Silence();
+        }
         return response.equals(UNBLOCKED) ? Errors.UNBLOCKED : Errors.of(response);
     }
 }

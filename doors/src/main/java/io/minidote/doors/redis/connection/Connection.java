@@ -101,7 +101,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         updates = new Updates(client, incoming, replyQueue, session, flushUpdates);
         tracking = new Tracking(client, replyQueue);
         exports = new BackupReads(client);
-        blockingRequests = new BlockingRequests(client, replyQueue, session, exports);
+        blockingRequests = new BlockingRequests(client, incoming, replyQueue, session, exports);
         var runners = CommandRunner.Each.of(client);
         transaction =
                 new ClientTransaction(
@@ -129,7 +129,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                         updates,
                         parts,
                         arrival,
-                        () -> dispatcher().withdrawUnchecked(),
+                        this::withdrawWaiting,
                         channel instanceof HostChannel host ? host : null);
         var admission =
                 new RequestChecks(
@@ -415,6 +415,11 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         } else if (message.key().isEmpty() || user.get().mayRead(message.key().get())) {
             outgoing.hear(message.answer(), message.bytes(), () -> subscriptions.covers(message));
         }
+    }
+
+    private void withdrawWaiting() {
+        dispatcher.withdrawUnchecked();
+        blockingRequests.withdraw();
     }
 
     private void drain() {
