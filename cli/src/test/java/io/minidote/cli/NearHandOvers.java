@@ -329,6 +329,32 @@ abstract class NearHandOvers extends NearClients {
         }
     }
 
+    @Test
+    void aReceiverOfInvalidationsFollowsWithoutASubscription() throws IOException {
+        other.ask("HELLO 3");
+        var id = other.ask("CLIENT ID").substring(1);
+        one.check("CLIENT TRACKING ON REDIRECT " + id, "+OK");
+        for (var i = 0; i < 2; i++) {
+            hubs.handOver();
+            one.check("GET a" + i, "nil");
+            other.expect(">[invalidate, nil]");
+            one.check("SET a%d 1".formatted(i), "+OK");
+            assertThat(nextKeys(other)).isEqualTo(">[invalidate, [a%d]]", i);
+        }
+    }
+
+    /// The successor would wait for that receiver, and all clients with it.
+    @Test
+    void aSessionWhoseReceiverHasClosedEndsAtOnce() throws IOException {
+        var id = other.ask("CLIENT ID").substring(1);
+        one.check("CLIENT TRACKING ON REDIRECT " + id, "+OK");
+        other.check("QUIT", "+OK; closed");
+        hubs.handOver();
+        var began = System.nanoTime();
+        one.expect("closed");
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(2));
+    }
+
     /// A session gets a nil at each node that it reaches. A follower that has not heard of the
     /// hand-over yet may send it to the old primary once more.
     private static String nextKeys(InlineClient client) throws IOException {

@@ -235,6 +235,17 @@ abstract class NearRelays extends NearClients {
         other.expect(">[invalidate, [a]]");
     }
 
+    /// Otherwise its client would keep a cache that gets no more invalidations.
+    @Test
+    void aReceiverOfInvalidationsClosesIfItLeavesItsReaderBehind() throws IOException {
+        var id = one.ask("CLIENT ID").substring(1);
+        one.check("SUBSCRIBE __redis__:invalidate", "[subscribe, __redis__:invalidate, :1]");
+        direct.check("CLIENT TRACKING ON REDIRECT %s; GET a".formatted(id), "+OK; nil");
+        var operator = hubs.client(FOLLOWER);
+        operator.check("MINIDOTE.WRITES OFF; MINIDOTE.WRITES ON", "+OK; +OK");
+        assertThat(one.ask("PING")).isEqualTo("closed");
+    }
+
     @Test
     void aReaderWhoseInvalidationsGoToAnotherConnectionStaysAtItsNode() throws IOException {
         var receiver = hubs.client(FOLLOWER);

@@ -70,7 +70,7 @@ public final class SessionMoves {
     private final SessionArrival arrival;
     private final NearGroup group;
 
-    /// Takes a request back that waits before its checks.
+    /// Takes a request back that waits before its checks, for a clock, or for copies.
     private final Runnable withdrawHeld;
 
     /// Present at a host.
@@ -260,7 +260,7 @@ public final class SessionMoves {
         }
         if (host == null && (role.kind() != Kind.FOLLOWER || place.runsAll(role))) {
             proceed();
-        } else if (!parts.canMove() || !incoming.canBeTaken()) {
+        } else if (!parts.canMove() || !incoming.canBeTaken() || place.losesInvalidations(role)) {
             client.endWhileClientSends();
         } else {
             depart(role);

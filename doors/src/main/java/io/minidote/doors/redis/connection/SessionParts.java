@@ -33,17 +33,14 @@ public record SessionParts(
     boolean listens() {
         return subscriptions.size() > 0
                 || tracking.isOn()
+                || client.clientInfo().getsInvalidations
                 || client.door().monitors().has(client.clientInfo());
     }
 
     /// Whether a move would cost the client something.
     boolean isTied() {
         var info = client.clientInfo();
-        return listens()
-                || objectWatch.isOpen()
-                || info.watching > 0
-                || info.getsInvalidations
-                || !canMove();
+        return listens() || objectWatch.isOpen() || info.watching > 0 || !canMove();
     }
 
     /// An interactive transaction has a view of its node. A connection has no address if it was
@@ -131,6 +128,7 @@ public record SessionParts(
         set(flags, Flag.IS_QUEUEING, transaction.isQueueing());
         set(flags, Flag.IS_SPOILT, transaction.isSpoilt());
         set(flags, Flag.WATCHES, info.watching > 0);
+        set(flags, Flag.GETS_INVALIDATIONS, info.getsInvalidations);
         return flags;
     }
 
@@ -155,6 +153,7 @@ public record SessionParts(
         info.staysAtHome = moved.has(Flag.STAYS_AT_HOME);
         info.readsAtHome = moved.has(Flag.READS_AT_HOME);
         info.isInner = moved.has(Flag.IS_INNER);
+        info.getsInvalidations = moved.has(Flag.GETS_INVALIDATIONS);
         info.heardAt = System.nanoTime();
         client.login()
                 .continueAs(

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.connection;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.near.Election;
 import io.minidote.near.NearRole;
 import io.minidote.near.NearRole.Kind;
@@ -110,6 +111,27 @@ final class SessionPlace {
     /// That may serve further readers, so neither can move.
     boolean sharesInvalidations() {
         return runsReads() && parts.tracking().target() > 0;
+    }
+
+    /// Whether a move would separate the two ends of `CLIENT TRACKING … REDIRECT`. Only a closed
+    /// connection tells a client that its cache gets no more invalidations.
+    boolean losesInvalidations(NearRole role) {
+        var info = client.clientInfo();
+        return parts.tracking().hasLostTarget()
+                || info.getsInvalidations
+                        && client.door().allConnections().stream()
+                                .filter(each -> each.clientInfo().id != info.id)
+                                .filter(each -> ((Connection) each).tracking().target() == info.id)
+                                .anyMatch(each -> stays(each.clientInfo(), role));
+    }
+
+    /// Whether another session remains at this node.
+    private boolean stays(ClientInfo other, NearRole role) {
+        return role.runsCommands()
+                || !other.isHosted
+                        && (other.staysAtHome
+                                || other.readsAtHome
+                                || client.door().replica().isReadOnly());
     }
 
     /// @param writes whether the request changes data

@@ -56,6 +56,15 @@ public final class Tracking implements Invalidations.Cache {
                 .orElse(-1L);
     }
 
+    /// Whether the connection that receives the invalidations has closed. One that has moved to
+    /// another node has not.
+    boolean hasLostTarget() {
+        return choice.mode()
+                .flatMap(TrackingChoice.Mode::target)
+                .filter(to -> to.hasLeft() && !to.clientInfo().isAway)
+                .isPresent();
+    }
+
     // --- invalidations; from any thread
 
     /// Whether the mode passes a test, or the one after a running transaction. It is unknown which

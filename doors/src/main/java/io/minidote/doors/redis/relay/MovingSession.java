@@ -61,7 +61,9 @@ public record MovingSession(
         WATCHES,
 
         /// Its next request is about the node of its client.
-        IS_FOR_HOME
+        IS_FOR_HOME,
+
+        GETS_INVALIDATIONS
     }
 
     public MovingSession {
@@ -79,7 +81,10 @@ public record MovingSession(
 
     /// Whether its client gets messages without asking for them.
     public boolean listens() {
-        return has(Flag.MONITORS) || subscribes() || !tracking.isEmpty();
+        return has(Flag.MONITORS)
+                || has(Flag.GETS_INVALIDATIONS)
+                || subscribes()
+                || !tracking.isEmpty();
     }
 
     public boolean subscribes() {
