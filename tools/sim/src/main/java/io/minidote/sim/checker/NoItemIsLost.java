@@ -42,6 +42,10 @@ final class NoItemIsLost extends Checker {
     /// The last counter of each retired replica that the members have, or that was reissued.
     private final Map<ReplicaId, Long> passed = new TreeMap<>();
 
+    /// The notes from before any excuse. That of a reissue precedes the gap which the reissue
+    /// shows.
+    private final List<Dot> notedEarly = new ArrayList<>();
+
     NoItemIsLost() {
         super("no item is lost");
     }
@@ -69,6 +73,7 @@ final class NoItemIsLost extends Checker {
             case Event.Noted(Dot(var of, var counter))
                     when ofLostCluster.contains(of) || !excused.isEmpty() ->
                     excuse(of, counter, counter, NoItemIsLost::inserts);
+            case Event.Noted(var change) -> notedEarly.add(change);
             default -> {}
         }
     }
@@ -80,6 +85,15 @@ final class NoItemIsLost extends Checker {
         if (before != null && before < reissued.upTo()) {
             excuse(reissued.of(), before + 1, reissued.upTo() - dots, _ -> true);
             passed.put(reissued.of(), reissued.upTo());
+            for (var noted : notedEarly) {
+                if (!excused.isEmpty() && noted.replica().equals(reissued.of())) {
+                    excuse(
+                            noted.replica(),
+                            noted.counter(),
+                            noted.counter(),
+                            NoItemIsLost::inserts);
+                }
+            }
         }
     }
 
