@@ -100,11 +100,15 @@ final class Groups {
     }
 
     void committed(ReplicaId group, long upTo) {
-        if (!committed.containsKey(group) && !committed.isEmpty() && forcedRemovals > 0) {
-            // A local push may have asked for the era before the members were forced apart.
-            eras.replace(group, "0", "0." + committed.size());
-        }
+        separate(group);
         committed.merge(group, upTo, Math::max);
+    }
+
+    /// A local push may have asked for the era of a group before the members were forced apart.
+    private void separate(ReplicaId group) {
+        if (!committed.containsKey(group) && forcedRemovals > 0) {
+            eras.replace(group, "0", "0." + group.incarnation());
+        }
     }
 
     /// Whether the members lack a committed entry, and a majority of the voters that kept its data
@@ -150,6 +154,7 @@ final class Groups {
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may
     /// decide anything.
     String era(StrongKeys keys) {
+        keys.group().ifPresent(this::separate);
         var isFirst =
                 run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals == 0
                         && !isFoundedByForce
