@@ -27,6 +27,19 @@ public final class StateAudit {
         checkSums(objects, slots);
     }
 
+    /// Checks that no metadata is left. All events must be stable, with no sweep to come.
+    public static void checkAtRest(WorkingState state) {
+        var objects = state.objects();
+        for (var bucket : objects.buckets()) {
+            objects.keys(bucket)
+                    .forEach((key, slot) ->
+                            Invariant.check(
+                                    !slot.isUnstable(),
+                                    "%s keeps the metadata of stable events",
+                                    new Location(bucket, key)));
+        }
+    }
+
     /// An object that waits for an event which is never delivered would never become stable.
     private static void checkDots(Location location, Slot slot, VectorClock delivered) {
         Invariant.check(!slot.isEmpty(), "%s is stored without an object", location);

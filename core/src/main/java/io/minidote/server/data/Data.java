@@ -355,6 +355,9 @@ public final class Data implements Contents {
     /// Checks the invariants that are too costly for a node.
     public void audit() {
         StateAudit.check(state, delivered());
+        if (stabilized.covers(delivered()) && !state.awaitsSweep()) {
+            StateAudit.checkAtRest(state);
+        }
         MembershipAudit.check(membership(), delivered());
         broadcast.audit();
     }
