@@ -210,6 +210,22 @@ class ReturnConflictsTest {
                 .containsExactly("concurrent elements at the same place may have another order");
     }
 
+    /// The new push has the dot just before the first reissue.
+    @Test
+    void aResetKeepsAnElementThatWasPushedAfterTheReturn() {
+        write("c", push("shared"));
+        cut();
+        write("c", push("unsent"));
+        write("c", new Change<>(KEY.object(Sequence.TYPE), new Sequence.Operation.Reset()));
+        var successor = comeBack(_ -> true);
+        write("c", push("new"));
+
+        updates.forEach(successor::reissue);
+        cluster.settle();
+
+        assertThat(view().read(KEY.object(Sequence.TYPE)).value()).containsExactly(Bytes.of("new"));
+    }
+
     @Test
     void aBatchIsOneRequestAndOneSync() {
         cut();

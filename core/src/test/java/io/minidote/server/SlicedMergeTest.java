@@ -68,6 +68,35 @@ class SlicedMergeTest extends TransferScenario {
         assertConverged(cluster);
     }
 
+    /// The first slice has copied some of them to the result, and the donor has none.
+    @Test
+    void ownKeysThatAreDeletedDuringTheMergeStayDeleted() {
+        var cluster = Cluster.running("a", "b");
+        var b = cluster.machine("b");
+        cluster.cut("a", "b");
+        cluster.machine("a").update(increment(1));
+        cluster.machine("a").prune();
+        for (var i = 0; i < KEYS; i++) {
+            assign(b, i);
+        }
+        b.wanted.clear();
+        var deleted = new AtomicInteger();
+        var reset = new StringValue.Operation.Reset();
+        cluster.betweenSlices =
+                () -> {
+                    while (!adopted(b) && deleted.get() < KEYS) {
+                        b.update(new Change<>(key(deleted.getAndIncrement()), reset));
+                    }
+                };
+
+        heal(cluster);
+
+        assertThat(adopted(b)).isTrue();
+        assertThat(deleted).hasValue(KEYS);
+        assertThat(b.view.objects().count(BUCKET).keys()).isOne();
+        assertConverged(cluster);
+    }
+
     /// The donor repeats during the merge that it has pruned the updates that its state contains.
     @Test
     void updatesDuringALongMergeComeFromTheLogOfTheDonor() {

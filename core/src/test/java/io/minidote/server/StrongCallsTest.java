@@ -117,6 +117,23 @@ class StrongCallsTest extends StrongScenario {
     }
 
     @Test
+    void forwardedCommandWaitsUntilTheLeaderHasTheWritesOfItsNode() {
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.Strong
+                                ? List.of(message)
+                                : List.of();
+        assertEquals("1", update(b, count("causal")).get());
+
+        var asked = send(b, "causal");
+        commitAll();
+        cluster.fate = List::of;
+        pass(3_000);
+
+        assertEquals("2", asked.get());
+    }
+
+    @Test
     void memberWithoutVoteIsAnsweredAtOnce() {
         elect(a, a);
         var asked = send(c, "s:n");

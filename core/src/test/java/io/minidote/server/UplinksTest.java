@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Role;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
+import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.server.Cluster.Machine;
 import java.time.Duration;
@@ -225,6 +227,27 @@ class UplinksTest {
         isLost = _ -> false;
         pass(8_000);
         assertAllStable();
+    }
+
+    /// The hubs have counted the floor that the edge reported before its disk was restored.
+    @Test
+    void aRestoredEdgeAdoptsNoStableClockBeyondItsOpenTransaction() {
+        var x = node("x");
+        var backup = x.log.size();
+        hit("a");
+        pass(5_000);
+        disconnect("x");
+        x.log.subList(backup, x.log.size()).clear();
+        x.restart();
+        var before = x.view.clock();
+        assertThat(x.ask(id -> new Input.Open(id, VectorClock.EMPTY, cluster.now)))
+                .isInstanceOf(Response.Opened.class);
+
+        connect("x", "a");
+        pass(3_000);
+
+        assertHits(1, "x");
+        assertThat(status("x").stable()).matches(before::covers);
     }
 
     @Test
