@@ -120,6 +120,22 @@ class JsonRulesTest {
         }
     }
 
+    /// The value that is shown is not stable yet when its first rival is.
+    @Test
+    void theNewestAssignmentStillWinsAfterAnOlderOneIsStable() {
+        var sites = sites("{}");
+        sites.a.run("assign ['p'] 1");
+        var stable = sites.a.clock;
+        sites.a.run("assign ['p'] 2");
+        sites.b.run("assign ['p'] 3");
+
+        sites.b.apply(sites.a.unsent.removeFirst());
+        sites.b.state = sites.b.state.stabilize(stable);
+        sites.exchange();
+
+        assertThat(List.of(sites.a.text(), sites.b.text())).containsOnly("{\"p\":3}");
+    }
+
     @Test
     void aNameIsUtf8() {
         var place = JsonPlace.ROOT.member(Bytes.copyOf(new byte[] {(byte) 0xFF}));
