@@ -9,14 +9,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.ScriptHash;
+import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
+import io.minidote.crdt.StringValue;
+import io.minidote.replica.Intent;
+import io.minidote.state.Location;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands on the strong keys `s:*`, at replicas that do not lead.
 @Tag("slow")
@@ -178,6 +185,57 @@ class StrongCommandsTest {
         check(b, "WATCH s:k; MULTI; INCR n", "+OK; +OK; +QUEUED");
         cut();
         assertThat(b.ask("EXEC")).contains("NOQUORUM");
+    }
+
+    /// The transaction uses no dots of its own replica, so the next write there gets them.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WATCH s:k; MULTI; INCR s:n; EXEC",
+                "MINIDOTE.BEGIN; INCR s:n; MINIDOTE.COMMIT"
+            })
+    void aStrongTransactionIsNotTheAuthorOfTheNextWrite(String transaction) throws IOException {
+        b.ask("HELLO", "3");
+        check(b, "HSET s:k lease 1; HEXPIRE s:k 600 FIELDS 1 lease", ":1; [:1]");
+        check(b, "CLIENT TRACKING ON NOLOOP; EXISTS k last", "+OK; :0");
+        assertThat(replies(b, send(b, transaction))).contains(":1").doesNotContain("-");
+
+        incrementWithoutDoor("k");
+        check(doors.client("b"), "INCR last", ":1");
+        var told = "";
+        while (!told.contains("[last]")) {
+            told += replies(b, 1);
+        }
+        assertThat(told).contains(">[invalidate, [k]]");
+    }
+
+    @Test
+    void aTransactionThatWatchesLivingFieldsDoesNotNameTheNextKeyEvent() throws IOException {
+        var listener = doors.client("b");
+        check(
+                listener,
+                "CONFIG SET notify-keyspace-events KA; SUBSCRIBE __keyspace@0__:k",
+                "+OK; [subscribe, __keyspace@0__:k, :1]");
+        check(b, "HSET s:k lease 1; HEXPIRE s:k 600 FIELDS 1 lease", ":1; [:1]");
+        check(b, "WATCH s:k; MULTI; INCRBYFLOAT s:n 1; EXEC", "+OK; +OK; +QUEUED; [1]");
+        incrementWithoutDoor("k");
+        assertThat(replies(listener, 1)).isEqualTo("[message, __keyspace@0__:k, incrby]");
+    }
+
+    /// As HTTP or Java would at the replica b.
+    private void incrementWithoutDoor(String name) {
+        var key = new Location(StrongDoors.BUCKET, Bytes.of(name)).string();
+        doors.replicas
+                .node("b")
+                .update(
+                        VectorClock.EMPTY,
+                        Instant.now().plusSeconds(60),
+                        writing -> {
+                            var _ = writing.update(key, new StringValue.Operation.Increment(1));
+                            return new Intent.Outcome.Done(Bytes.EMPTY);
+                        },
+                        _ -> {});
+        doors.replicas.node("b").flush();
     }
 
     @Test

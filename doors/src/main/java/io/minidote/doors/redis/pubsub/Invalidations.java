@@ -311,7 +311,11 @@ public final class Invalidations {
                     if (outcome instanceof Intent.Outcome.Expects expects) {
                         return expects.with(again -> attributed(id, again));
                     }
-                    authors.note(first, outcome instanceof Intent.Outcome.Done ? id : NOBODY);
+                    // A request that goes on to the group leaves its dots to the next write.
+                    var usesDots =
+                            outcome instanceof Intent.Outcome.Done
+                                    && !writing.conditions().wantsGroup();
+                    authors.note(first, usesDots ? id : NOBODY);
                     authors.note(writing.next(), NOBODY);
                     return outcome;
                 })

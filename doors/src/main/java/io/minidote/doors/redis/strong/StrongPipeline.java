@@ -267,12 +267,17 @@ public final class StrongPipeline {
                         sending(true, response -> ranAlone(step, response)));
     }
 
+    /// It skips the trial at this replica, which would leave its client and commands as the authors
+    /// of the next local write.
     private void runInGroup(PipelineStep step) {
         runAlone(
                 step,
                 step.intent.instead(writing -> {
-                    writing.conditions().requireStrong();
-                    return step.intent.on(writing);
+                    var conditions = writing.conditions();
+                    conditions.requireStrong();
+                    return conditions.wantsGroup() && !conditions.isStrong()
+                            ? new Intent.Outcome.Refused("it needs the group of strong keys")
+                            : step.intent.on(writing);
                 }));
     }
 
