@@ -26,6 +26,7 @@ import io.minidote.server.time.Times;
 import io.minidote.strong.StrongHandler;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -87,7 +88,7 @@ final class LeaveHandler {
     private Optional<Instant> announced = Optional.empty();
 
     /// The members whose state this replica could fetch after an operator's rebuild.
-    private Supplier<Set<ReplicaId>> donors = Set::of;
+    private Supplier<Set<ReplicaId>> donors = Collections::emptySet;
 
     /// The latest time at which the present request had the peers that it needs, or its beginning.
     private Instant hadPeers = Instant.MIN;
