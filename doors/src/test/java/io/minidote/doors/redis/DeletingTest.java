@@ -275,6 +275,7 @@ class DeletingTest {
     }
 
     @Test
+    @Timeout(180)
     void aFlushRemovesInPortionsAKeyThatDelHasNoMemoryFor() throws IOException {
         fillBeyondReset("'HINCRBY', 'h', n, 1");
         replicas.cut();
