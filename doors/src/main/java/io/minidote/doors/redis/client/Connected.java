@@ -38,6 +38,9 @@ public interface Connected extends Command.Caller {
     /// Whether the client waits for messages or events, and so needs to send no requests.
     boolean listens();
 
+    /// Whether `CLIENT TRACKING` redirects its invalidations to the client with this id.
+    boolean redirectsTo(long id);
+
     /// Takes a message for the client.
     ///
     /// @param inTurn whether it follows the replies to all requests that have begun

@@ -247,6 +247,11 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     @Override
+    public boolean redirectsTo(long id) {
+        return tracking.target() == id;
+    }
+
+    @Override
     public void hear(Answer message, long bytes, boolean inTurn, BooleanSupplier isWanted) {
         outgoing.hear(message, bytes, inTurn, isWanted);
     }

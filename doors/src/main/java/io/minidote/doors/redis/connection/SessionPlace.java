@@ -121,7 +121,7 @@ final class SessionPlace {
                 || info.getsInvalidations
                         && client.door().allConnections().stream()
                                 .filter(each -> each.clientInfo().id != info.id)
-                                .filter(each -> ((Connection) each).tracking().target() == info.id)
+                                .filter(each -> each.redirectsTo(info.id))
                                 .anyMatch(each -> stays(each.clientInfo(), role));
     }
 
